@@ -98,10 +98,10 @@ def refused_attempt(settings: Settings) -> tuple[float, float]:
         agent = agents.start("10.1.0.1", [host_list(settings, addresses("10.16.0.1", REFUSING_SEEDS))])
 
         def results() -> list[str]:
-            return [line for line in agent.last_lines if " join failed attempt=1 " in line]
+            return [line for line in agent.last_lines if " seeds failed " in line]
 
         agents.expect(agent, "ended its first attempt", 300, results)
-        if f" {REFUSING_SEEDS} refused" not in results()[0].replace(",", ""):
+        if f'cause="connection refused" count={REFUSING_SEEDS} ' not in results()[0]:
             raise agents.failure(agent, "was not refused by all seeds")
         return agent.cpu_seconds(), agent.megabytes("VmHWM")
 

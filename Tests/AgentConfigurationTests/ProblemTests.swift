@@ -76,7 +76,7 @@ struct ProblemTests {
     ),
     (
       FlagValue("bind-addr", ["{{ GetNothing }}:1"]),
-      "--bind-addr: the address template is invalid: there is no function GetNothing; correct the template"
+      "--bind-addr: the address template is invalid: there is no function GetNothing"
     ),
     (
       FlagValue("node-name", ["../etc"]),

@@ -86,7 +86,10 @@ struct SidecarTests {
     machine.files["theirs.\(format)"] = dkron
     let configuration = try machine.load()
     #expect(configuration[Settings.encrypt]?.reveal() == Self.key)
-    let expected = warning.map { ["\($0); keep one of the two, or Dkron 3.2 and later ignore the whole file"] } ?? []
+    let expected =
+      warning.map {
+        ["\($0); write it once, and put several values into one list, or Dkron 3.2 and later ignore the whole file"]
+      } ?? []
     #expect(configuration.warnings.filter { $0.hasPrefix("theirs") } == expected)
   }
 

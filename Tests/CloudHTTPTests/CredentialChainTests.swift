@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -41,8 +42,7 @@ struct CredentialChainTests {
     #expect(error?.code == .denied)
     #expect(
       error?.message == """
-        cannot use credentials from profile: access to the role is denied (no credentials in environment: FAKE_KEY is \
-        not set)
+        cannot use credentials from profile: access to the role is denied (none in environment: FAKE_KEY is not set)
         """)
     #expect(error?.remedy == "fix the role")
   }
@@ -53,9 +53,17 @@ struct CredentialChainTests {
       Self.absent("environment", "FAKE_KEY is not set"), Self.absent("role", "no metadata service"))
     let error = await #expect(throws: DiscoveryError.self) { _ = try await chain.resolve(in: .test()) }
     #expect(error?.code == .noCredentials)
-    #expect(error?.message == "cannot find credentials")
-    #expect(
-      error?.remedy
-        == "set FAKE_KEY (no credentials in environment: FAKE_KEY is not set; role: no metadata service)")
+    #expect(error?.briefExplanation == Explanation("cannot find credentials", remedy: "set FAKE_KEY"))
+    #expect(error?.notes == ["none in environment: FAKE_KEY is not set", "none in role: no metadata service"])
+  }
+
+  @Test("A source that exists, but cannot be used, is the cause if no other has credentials")
+  func obstacle() async throws {
+    let file = CredentialChain<String>.Source(name: "file") { _ in .absent(reason: "it is locked", remedy: "unlock it")
+    }
+    let chain = Self.chain(Self.absent("environment", "FAKE_KEY is not set"), file, Self.absent("role", "no service"))
+    let error = await #expect(throws: DiscoveryError.self) { _ = try await chain.resolve(in: .test()) }
+    #expect(error?.briefExplanation == Explanation("cannot find credentials: it is locked", remedy: "unlock it"))
+    #expect(error?.notes.count == 2)
   }
 }

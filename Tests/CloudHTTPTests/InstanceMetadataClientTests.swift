@@ -70,7 +70,7 @@ struct InstanceMetadataClientTests {
     let error = await #expect(throws: DiscoveryError.self) {
       _ = try await client(transport, tokenRequiredBy: "ONLY_TOKENS").text(at: "a")
     }
-    #expect(error?.message.hasSuffix("returned none (it is turned off, or does not support tokens)") == true)
+    #expect(error?.message.hasSuffix("returned none") == true)
     #expect(error?.remedy == "turn it on, or unset ONLY_TOKENS")
   }
 

@@ -60,8 +60,8 @@ struct ProxyLoginTests {
         let error = try await #require(throws: DiscoveryError.self) {
           try await client.text { CloudRequest(url: "http://dkron.example/") }
         }
-        #expect(error.message == "http://dkron.example/ answered 404: no list")
-        #expect(error.remedy.hasSuffix("may also be that of the proxy 127.0.0.1:\(proxy.port)"))
+        #expect(error.cause == "http://dkron.example/ answered 404: no list")
+        #expect(error.notes == ["the answer may also be that of the proxy 127.0.0.1:\(proxy.port)"])
       }
     }
   }

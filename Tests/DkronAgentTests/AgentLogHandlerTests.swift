@@ -21,13 +21,31 @@ struct AgentLogHandlerTests {
     return lines.all
   }
 
-  @Test("A text line has the time, level, event, fields and explanation")
+  @Test("A text line has the time, level, event, subject, other fields and hint")
   func text() throws {
-    let line = try #require(
-      logged(.text) { $0.warning("name conflict | rename a node", metadata: ["address": "a b", "name": "n"]) }.first)
-    #expect(line.hasSuffix(" WARN  name conflict name=n address=\"a b\" | rename a node\n"))
+    let fields: Logger.Metadata = ["address": "a b", "hint": "rename", "name": "n", "other": "c | d"]
+    let line = try #require(logged(.text) { $0.warning("name conflict", metadata: fields) }.first)
+    #expect(line.hasSuffix(#" WARN  name conflict name=n address="a b" other="c | d" hint=rename"# + "\n"))
     #expect(line.prefix(2) == "20")
     #expect(line.contains("T") && line.contains("Z "))
+  }
+
+  @Test(
+    "A text line has at most 400 characters, and only its long values are cut",
+    arguments: ["a", "\"", "\u{1}", "é", "\n", "e\u{301}"], [300, 401, 100_000])
+  func length(character: String, count: Int) throws {
+    let long = String(repeating: character, count: count)
+    let fields: Logger.Metadata = ["entry": "\(long)", "cause": "\(long)", "hint": "add region="]
+    let line = try #require(logged(.text) { $0.warning("lookup failed \(long)", metadata: fields) }.first)
+    #expect((300...401).contains(line.unicodeScalars.count))
+    #expect(line.contains(" cause=") && line.hasSuffix(#" hint="add region=""# + "\n"))
+  }
+
+  @Test("JSON lines and the level debug have the whole text")
+  func wholeText() {
+    let long = String(repeating: "a", count: 1000)
+    let lines = logged(.json) { $0.warning("\(long)") } + logged(.text, level: .debug) { $0.debug("\(long)") }
+    #expect(lines.map { $0.contains(long) } == [true, true])
   }
 
   @Test("A JSON line is one object, and a field cannot replace the time, level or message")

@@ -59,10 +59,10 @@ struct DoctorReportTests {
     let list = voters.map { Voter(name: "\($0)", address: "", isLeader: hasLeader && $0 == "a") }
     let leadership = Leadership(ServerGroup.all(in: cluster)[0], answers: ["a": .success(list)])
     var report = DoctorReport()
-    report.add(leadership, of: cluster, agent: nil, local: LocalFacts(program: "dkron"))
+    report.add(leadership, of: cluster, agent: nil, local: LocalFacts())
     let first = report.concluded()
     #expect(first.problems.map(\.kind) + first.warnings.map { _ in "warning" } == [result].compactMap(\.self))
-    report.add(Self.agent(.joined, leadership.findings(LocalFacts(program: "dkron"))), isTrial: false)
+    report.add(Self.agent(.joined, leadership.findings(LocalFacts())), isTrial: false)
     #expect(report.concluded().warnings == [])
     #expect(report.concluded().problems.count == (result == nil ? 0 : 1))
   }
@@ -80,7 +80,7 @@ struct DoctorReportTests {
     let seen = Leadership(leadership.servers, answers: leadership.answers, requiresMark: !lasting.isEmpty)
     agent.votes = [VoteStatus(seen)]
     var report = DoctorReport()
-    report.add(leadership, of: cluster, agent: agent, local: LocalFacts(program: "dkron"))
+    report.add(leadership, of: cluster, agent: agent, local: LocalFacts())
     #expect(report.concluded().problems.map(\.kind) == lasting)
     #expect(report.concluded().warnings.count == 1 - lasting.count)
     #expect(report.votes.flatMap(\.leaders) == (lasting.isEmpty ? ["s1"] : []))

@@ -18,8 +18,12 @@ struct FindingWatchTests {
     let changes = seen.sorted { $0.key < $1.key }.flatMap {
       watch.update(with: $0.value ? [Self.servers] : [], at: .seconds($0.key))
     }
-    let status = { JoinStatus.Problem(kind: "no_servers", message: "no server", seconds: $0) }
-    #expect(changes == [.began(status(30)), .ended(status(35))])
+    func problem(after seconds: Int) -> Finding {
+      var finding = Self.servers
+      finding.seconds = seconds
+      return finding
+    }
+    #expect(changes == [.began(problem(after: 30)), .ended(problem(after: 35))])
     #expect(problems(watch, [Self.servers], at: 80) == [])
   }
 

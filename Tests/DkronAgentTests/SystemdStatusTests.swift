@@ -8,7 +8,8 @@ import Testing
 struct SystemdStatusTests {
   private static func status(_ event: String, number: Int?, error: String? = nil) -> JoinStatus {
     let finding =
-      error.map { Finding(.program, Explanation(splitting: $0)) } ?? Finding(.notJoined, "this node has not joined")
+      error.map { Finding(.program, Explanation($0, remedy: "start it")) }
+      ?? Finding(.notJoined, "this node has not joined")
     return JoinStatus(
       node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0, entries: [], membershipError: error,
       attempts: [.init(secondsAgo: 1, number: number, event: event, details: "details", summary: "")],
@@ -19,7 +20,7 @@ struct SystemdStatusTests {
     (status("join failed", number: 1), "join failed details"),
     (status("rejoin check", number: nil), "a: trying, attempt 1, 0 other live members; this node has not joined"),
     (
-      status("joined", number: 1, error: "no answer; start it"),
+      status("joined", number: 1, error: "no answer"),
       "a: trying, attempt 1, 0 other live members (last known); no answer | start it"
     ),
   ]

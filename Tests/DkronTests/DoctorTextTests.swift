@@ -63,18 +63,6 @@ struct DoctorTextTests {
     #expect(lines.count { $0.hasPrefix("problem:") } == 1)
   }
 
-  @Test("A later finding refers to a cause or a remedy that an earlier one has shown")
-  func repeatedRemedy() {
-    let remedy = "open the gossip port for TCP and UDP"
-    let findings = [("a", "refused"), ("b", "timed out"), ("c", "1 found: refused")].map {
-      Finding(.refused, "", details: [Finding.Detail($0, cause: $1, remedy: remedy)])
-    }
-    let text = DoctorText(DoctorReport(findings: findings).concluded()).text
-    #expect(
-      text.split(separator: "\n").filter { $0.hasPrefix("  - ") }
-        == ["  - a: refused; \(remedy)", "  - b: timed out; do as for a", "  - c: 1 found: see a above"])
-  }
-
   @Test("If this user may not ask the agent, the last line says so")
   func denied() {
     let lines = DoctorText(DoctorReport(isAgentDenied: true).concluded()).text.split(separator: "\n")

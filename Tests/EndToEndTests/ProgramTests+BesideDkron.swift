@@ -32,7 +32,7 @@ extension ProgramTests {
         agent, serf, process in
         try await serf.waitFor("me", "alive", tags: ["rpc_addr": "none"])
         try await agent.process.waitForLine(containing: "this program runs no jobs, but the configuration has")
-        try await agent.process.waitForLine(containing: "the cluster has Dkron members | this program runs no jobs")
+        try await agent.process.waitForLine(containing: "the cluster has Dkron members cause=")
         let leader = try await agent.get("/v1/leader")
         #expect(leader.status == 503 && leader.text.contains("runs no jobs"))
         #expect(try await agent.get("/ready").status == 200)

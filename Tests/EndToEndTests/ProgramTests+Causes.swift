@@ -57,7 +57,7 @@ extension ProgramTests {
       try await withNameServer(["--local=/#/"]) { program, network in
         for entry in Self.entries {
           let errors = try await errors(of: "discover", entry, in: program, network)
-          #expect(errors.contains(/has no (address|SRV record) at the name server 127\.0\.0\.1; check the/))
+          #expect(errors.contains(/no (address|SRV) record at the name server 127\.0\.0\.1.*; check the/))
           #expect(errors.contains("check the region") == (entry == Self.awsEntry))
         }
       }

@@ -110,7 +110,7 @@ extension ProgramTests {
       try await Program.withAgent(["--http-addr", "127.0.0.1:\(listener.port)"]) { _, agent in
         try await agent.expectExit(.code(69))
         #expect(agent.errors.contains("cannot start the HTTP server at 127.0.0.1:\(listener.port) (http-addr)"))
-        #expect(agent.errors.contains("another program uses this address; stop that program"))
+        #expect(agent.errors.contains("another program listens there already; stop that program"))
         #expect(!agent.errors.contains("errno"))
       }
     }
@@ -119,7 +119,7 @@ extension ProgramTests {
     func unusableDataFolder() async throws {
       try await Program.with { program in
         let file = try program.write("", to: "file")
-        let longPath = "\(program.folder)/" + String(repeating: "long/", count: 30)
+        let longPath = "\(program.folder)/" + String(repeating: "long/", count: 18)
         for (folder, cause) in [(file, "'\(file)' is not a folder"), (longPath, "the limit is 107")] {
           try await program.withAgent(["--data-dir", folder]) { agent in
             let warning = try await agent.waitForLine(containing: "cannot create dkron.sock in data-dir '\(folder)'")

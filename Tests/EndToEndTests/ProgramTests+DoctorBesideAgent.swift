@@ -114,7 +114,7 @@ extension ProgramTests {
             let flags = ["--data-dir", "data", "--encrypt", "@file:/dev/stdin", "--retry-join", "\(host.address)"]
             try await program.start(["agent"] + flags + Self.slow, under: piped, on: host) { agent in
               try await agent.waitForLine(containing: "alone attempt=")
-              try await agent.waitForLine(containing: "runs without the server")
+              try await agent.waitForLine(containing: "running without the HTTP server")
               try await eventually("the socket") { try await program.ask("health").status == .code(0) }
               let text = try await program.ask("doctor")
               #expect(

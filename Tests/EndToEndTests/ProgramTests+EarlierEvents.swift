@@ -24,7 +24,7 @@ extension ProgramTests {
       try await withAgents { new, old, handler, flags in
         let access = ["--serf-rpc-addr", "\(new.rpcAddress)", "--serf-rpc-auth", "secret"]
         try await Program.withAgent(flags + access + (replays ? ["--sidecar-replay-events"] : [])) { _, sidecar in
-          try await sidecar.waitForLine(containing: " | seeds: 1 joined")
+          try await sidecar.waitForLine(containing: " peers=")
           _ = try await old.command("event", "-coalesce=false", "later")
           // Serf runs its handlers one after the other.
           try await handler.waitForLine(containing: "got later", within: Program.convergence)

@@ -71,9 +71,8 @@ extension ProgramTests {
       }
       try site.publish(site.new)
       try await site.agent.waitForLine(containing: "problem began kind=other_cluster", within: Program.convergence)
-      #expect(
-        try await site.program.ask("join-status").output.contains(
-          "run 'dkron join \(site.new.seed.endpoint) --data-dir data'"))
+      let command = "'dkron join \(site.new.seed.endpoint) --data-dir \(site.program.folder)/data'"
+      #expect(try await site.program.ask("join-status").output.contains(command))
       #expect(try await site.new.members().count == 1)
     }
 

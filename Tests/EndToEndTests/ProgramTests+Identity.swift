@@ -48,13 +48,9 @@ extension ProgramTests {
         try await Program.withAgent([
           "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--retry-join", "\(other.seed.endpoint)",
         ]) { _, agent in
-          let line = try await agent.waitForLine(containing: "join failed attempt=1 ")
-          #expect(
-            line.contains(
-              """
-              name 'me' is in use by a live member at \(other.seed.endpoint); give this node (\(ownAddress):\(port)) \
-              another node-name
-              """))
+          let line = try await agent.waitForLine(containing: "seeds failed ")
+          #expect(line.contains("name 'me' is in use by a live member at \(other.seed.endpoint)"))
+          #expect(line.contains("give this node (\(ownAddress):\(port)) another node-name"))
           try await agent.stop()
         }
         #expect(try await other.members()["me"]?.status == "alive")

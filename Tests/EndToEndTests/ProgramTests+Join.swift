@@ -66,14 +66,13 @@ extension ProgramTests {
       try await Program.withAgent([
         "--retry-join", "\(ownAddress):\(closed)", "--retry-max", "1", "--retry-exhausted", "standalone",
       ]) { program, agent in
-        try await agent.waitForLine(
-          containing: "running standalone until a reload or 'dkron join --data-dir \(program.folder)/data'")
+        try await agent.waitForLine(containing: "run 'dkron reload --data-dir \(program.folder)/data'")
         let exhausted = try await program.ask("join-status")
         #expect(exhausted.status == .code(2))
         let result = try await program.ask("join", "\(ownAddress):\(otherClosed)")
         #expect(result.status == .code(1))
         try await eventually("the configured entry is tried again", seen: { agent.errors }) {
-          agent.errors.split(separator: "\n").count { $0.contains("gave up after 1 failed attempt") } == 2
+          agent.errors.split(separator: "\n").count { $0.contains(" gave up ") } == 2
         }
         try await agent.stop()
       }

@@ -7,14 +7,14 @@ import Testing
 extension ProgramTests {
   @Suite("Results of entries in join-status")
   struct JoinStatus {
-    @Test("Each entry has a line with its result: joined, refused, timed out, this node, lookup failed", .needsSerf)
+    @Test("Each entry has one line with its result: joined, refused, timed out, this node, lookup failed", .needsSerf)
     func results() async throws {
       let serf = try SerfAgent("serf")
       let (port, closed) = (try FreePort.find(), try FreePort.find())
       let silent = try LoopbackListener(isFull: true)
       let lines = [
-        "\(serf.seed.endpoint): joined", "\(ownAddress):\(closed): refused", "127.0.0.1:\(silent.port): timed out",
-        "\(ownAddress):\(port): this node", "nobody.invalid: lookup failed",
+        "\(serf.seed.endpoint): joined", "\(ownAddress):\(closed): connection refused",
+        "127.0.0.1:\(silent.port): timed out", "\(ownAddress):\(port): this node", "nobody.invalid: ",
       ]
       let entries = lines.map { $0.components(separatedBy: ": ")[0] }
       let flags = ["--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)"]
@@ -22,7 +22,7 @@ extension ProgramTests {
         try await Program.withAgent(flags + entries.flatMap { ["--retry-join", $0] }) { program, agent in
           try await eventually("a result of each entry", seen: { agent.errors }) {
             let output = try await program.ask("join-status").output
-            return output.hasPrefix("me: joined") && lines.allSatisfy { output.contains("\n  \($0)") }
+            return output.hasPrefix("me: joined") && lines.allSatisfy { output.ranges(of: " \($0)").count == 1 }
           }
           let json = try await program.ask("join-status", "--json").output
           #expect(json.contains(#""result":"refused","secondsAgo":"#) && json.contains(#""seeds":{"refused":1}"#))
@@ -46,7 +46,7 @@ extension ProgramTests {
           ]
             + flags, variables: ["KEY": "AAECAwQFBgcICQoLDA0ODw=="]
         ) { program, agent in
-          try await agent.waitForLine(containing: "1 failed (\(ownAddress):\(httpPort)): \(hint)")
+          try await agent.waitForLine(containing: #"seeds failed cause="it answers HTTP""#)
           let status = try await program.ask("join-status")
           #expect(status.output.contains("\(ownAddress):\(httpPort): \(hint)\n"))
           try await agent.stop()
@@ -58,7 +58,7 @@ extension ProgramTests {
     @Test("An agent that finds only itself, because its entry has no port, says which port it used")
     func entryWithoutPort() async throws {
       let port = try FreePort.find()
-      let hint = "\(ownAddress) names no port, so port \(port) of this node's own bind-addr was dialed"
+      let hint = "as in \(ownAddress):8946, or set join-port: an entry without a port gets this node's own, \(port)"
       try await Program.withAgent([
         "--bind-addr", "\(ownAddress):\(port)", "--retry-join", "\(ownAddress)",
       ]) { program, agent in
@@ -66,7 +66,7 @@ extension ProgramTests {
         #expect(line.contains(hint))
         let status = try await program.ask("join-status")
         #expect(status.output.contains("\n  \(ownAddress): this node (") && status.output.contains(" ago)\nnote: "))
-        #expect(status.output.contains("\(hint); if members listen at another port, add it, as in \(ownAddress):8946"))
+        #expect(status.output.contains(hint))
         try await agent.stop()
       }
     }

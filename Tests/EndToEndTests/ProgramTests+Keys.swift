@@ -42,20 +42,21 @@ extension ProgramTests {
       try await Self.withMixedCluster { program, serf, _, oldKey in
         let newKey = try await Self.newKey(of: program)
         let (old, new) = (try GossipKey(Secret(oldKey)).id, try GossipKey(Secret(newKey)).id)
+        let flag = "--data-dir \(program.folder)/data"
         let steps: [(arguments: [String], output: String, errors: String)] = [
           (["list"], "NAME  KEYS\nme    \(old)\nserf  \(old)\n", ""),
           (
             ["install", "@file:\(program.folder)/\(new).key"], "NAME  RESULT\nme    installed\nserf  installed\n",
-            "hint: to encrypt with the new key, run 'dkron keys use \(new) --data-dir data'\n"
+            "hint: to encrypt with the new key, run 'dkron keys use \(new) \(flag)'\n"
           ),
           (
             ["list"], "NAME  KEYS\nme    \(old), \(new)\nserf  \(old), \(new)\n",
-            "hint: if \(new) is the new key, run 'dkron keys use \(new) --data-dir data'; if it is an old one, run "
-              + "'dkron keys remove \(new) --data-dir data'\n"
+            "hint: if \(new) is the new key, run 'dkron keys use \(new) \(flag)'; if it is an old one, run "
+              + "'dkron keys remove \(new) \(flag)'\n"
           ),
           (
             ["use", new], "NAME  RESULT\nme    in use\nserf  in use\n",
-            "hint: to remove the old key, run 'dkron keys remove \(old) --data-dir data'\n"
+            "hint: to remove the old key, run 'dkron keys remove \(old) \(flag)'\n"
           ),
           (
             ["remove", old], "NAME  RESULT\nme    removed\nserf  removed\n",
@@ -72,14 +73,15 @@ extension ProgramTests {
       }
     }
 
-    @Test("Under sudo, the command for the next step has sudo too", .needsNetworkNamespaces)
+    @Test("If the agent runs under sudo, the command for the next step has sudo too", .needsNetworkNamespaces)
     func underSudo() async throws {
       try await NetworkNamespaces.with("me") { network in
         try await Program.with { program in
           let (old, new) = (try await Self.newKey(of: program), try await Self.newKey(of: program))
-          try await GossipAgent.run(of: program, on: network["me"], ["--encrypt", old]) { _ in
-            let result = try await program.run(
-              ["keys", "install", new, "--data-dir", "data"], variables: ["SUDO_USER": "kim"])
+          try await GossipAgent.run(
+            of: program, on: network["me"], ["--encrypt", old], variables: ["SUDO_USER": "kim"]
+          ) { _ in
+            let result = try await program.run(["keys", "install", new, "--data-dir", "data"])
             #expect(result.errors.contains("run 'sudo dkron keys use ") == (geteuid() == 0), "\(result)")
           }
         }

@@ -17,7 +17,7 @@ extension ProgramTests {
         #expect((1...20).count { log.contains("join failed attempt=\($0) ") } == limit)
         let attempts = limit == 1 ? "1 failed attempt" : "\(limit) failed attempts"
         #expect(log.contains("gave up after \(attempts)"))
-        #expect(log.contains("1 refused (\(ownAddress):\(closed))"))
+        #expect(log.contains("\(ownAddress):\(closed): connection refused"))
         #expect(log.contains("next_attempt=none"))
       }
     }
@@ -32,7 +32,7 @@ extension ProgramTests {
         #expect(agent.status == nil)
         let status = try await program.ask("join-status")
         #expect(status.status == .code(1), "still trying")
-        #expect(status.output.contains("\n  \(ownAddress):\(closed): refused ("))
+        #expect(status.output.contains(" \(ownAddress):\(closed): connection refused"))
         try await agent.stop()
       }
     }
@@ -51,8 +51,8 @@ extension ProgramTests {
     @Test(
       "With --retry-exhausted, the agent keeps running after the last attempt, and join-status shows its phase",
       arguments: [
-        ("continue", "continuing at ten times the interval", "exhausted"),
-        ("standalone", "running standalone until a reload", "standalone"),
+        ("continue", "attempts go on at ten times the interval", "exhausted"),
+        ("standalone", "to try again, run 'dkron reload", "standalone"),
       ])
     func exhausted(policy: String, message: String, phase: String) async throws {
       let closed = try FreePort.find()

@@ -14,12 +14,11 @@ extension ProgramTests {
         try await Program.withAgent(
           ["--retry-join", FakeEC2.entry, "--join-port", "\(seed.port)"], variables: FakeEC2.variables(cloud)
         ) { _, agent in
-          let failure = try await agent.waitForLine(containing: "join failed attempt=1 ")
+          let failure = try await agent.waitForLine(containing: "lookup failed ")
           #expect(failure.contains("answered 503"))
-          #expect(failure.contains(/next_attempt=[0-9]/))
+          try await agent.waitForLine(containing: "join failed attempt=1 next_attempt=")
           isUp.change { $0 = true }
-          let success = try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@")
-          #expect(success.contains("1 found (1 machine read; region eu-west-1"))
+          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@")
           try await agent.stop()
         }
       }
@@ -62,7 +61,7 @@ extension ProgramTests {
           "discover", FakeEC2.entry,
           variables: ["AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://\(ownAddress):\(closed)"])
         #expect(result.status == .code(69))
-        #expect(result.errors.contains("cannot determine the region"))
+        #expect(result.errors.contains("no region is set"))
         #expect(result.errors.contains("\(ownAddress):\(closed) refuses connections"))
         #expect(result.errors.contains("add region=… to the entry"))
       }
@@ -178,7 +177,7 @@ extension ProgramTests {
           ["--join", "exec=sh -c 'sleep 600 & sleep 600 & echo []'"],
           under: ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]
         ) { agent in
-          try await agent.waitForLine(containing: "nothing found")
+          try await agent.waitForLine(containing: "lookup found nothing")
           // The second lookup runs beside the agent, and fails with the names of all processes.
           let result = try await program.ask("join", "exec=sh -c 'cat /proc/[0-9]*/comm >&2; exit 1'")
           #expect(result.output.contains("exited with code 1: dkron") && !result.output.contains("sleep"), "\(result)")

@@ -34,8 +34,8 @@ extension ProgramTests {
                 let duration = try #require(elapsed.flatMap { GoDuration.parse(String($0)) }, "\(line)")
                 // One after the other, the silent seeds would take 25 minutes.
                 #expect(duration < .seconds(15))
+                #expect(try await program.ask("join-status").output.contains("db.example:7946: 1001 found"))
                 try await agent.stop()
-                #expect(agent.errors.contains("db.example:7946: 1001 found"))
               }
             }
           }

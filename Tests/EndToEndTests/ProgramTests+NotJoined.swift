@@ -17,10 +17,10 @@ extension ProgramTests {
     }
 
     @Test(
-      "After a minute, the log warns once with the cause, and join-status, doctor and the metrics agree",
+      "The log names the cause once, and after a minute, the log, join-status, doctor and the metrics have a problem",
       .needsNetworkNamespaces, .needs("curl"),
       arguments: [
-        ("misspelled.invalid", "misspelled.invalid", 503), ("provider=file file=./empty", "nothing found", 200),
+        ("misspelled.invalid", "misspelled.invalid", 503), ("provider=file file=./empty", "no host matched", 200),
       ])
     func problem(entry: String, cause: String, readiness: Int) async throws {
       try await NetworkNamespaces.with("me") { network in
@@ -37,7 +37,7 @@ extension ProgramTests {
             try await eventually("the problem", within: Program.convergence, seen: { process.errors }) {
               process.errors.contains("problem began kind=not_joined")
             }
-            #expect(process.errors.split(separator: "\n").map { $0.contains(cause) } == [true])
+            #expect(process.errors.split(separator: "\n").map { $0.contains(cause) } == [true, false])
             let status = try await agent.ask("join-status").output.split(separator: "\n")
             #expect(status.drop { !$0.hasPrefix("problem: ") }.prefix(2).last?.contains(cause) == true)
             #expect(try await agent.ask("doctor").status == .code(1))

@@ -61,7 +61,8 @@ extension ProgramTests {
             try program.write("profile: wan\nretry-join: [127.0.0.1]\n", to: "own.yml")
             let result = try await agent.ask("doctor")
             let finding =
-              "problem: the agent does not use the new value of retry-join yet\n  remedy: run 'dkron reload --data-dir data'"
+              "problem: the agent does not use the new value of retry-join yet\n"
+              + "  remedy: run 'dkron reload --data-dir \(program.folder)/data'"
             #expect(result.output.contains("\n\n\(finding)\n1 problem found"), "\(result)")
             #expect(result.status == .code(1))
           }

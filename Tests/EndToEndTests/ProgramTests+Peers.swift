@@ -59,7 +59,7 @@ extension ProgramTests {
             try program.write(String(content.prefix(64)), to: "data/join/me.json.new")
             isUp.change { $0 = false }
             try await withAgent { agent in
-              try await agent.waitForLine(containing: "dialing saved peers file=data/join/me.json count=1 ")
+              try await agent.waitForLine(containing: "dialing saved peers file=data/join/me.json count=1")
               try await agent.expectFirstAttempt(joins: "live")
               try await agent.stop()
             }

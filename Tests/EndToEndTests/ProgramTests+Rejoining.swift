@@ -27,7 +27,7 @@ extension ProgramTests {
               try await old.waitFor("me", "alive")
               address.change { $0 = new.address }
               processes[1].send(SIGKILL)
-              try await agent.waitForLine(containing: "all other members lost | joining again")
+              try await agent.waitForLine(containing: "all other members lost")
               try await new.waitFor("me", "alive")
               try await agent.stop()
             }

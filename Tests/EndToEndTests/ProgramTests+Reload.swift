@@ -23,10 +23,11 @@ extension ProgramTests {
           try program.write("# nothing yet\n", to: "dkron.yml")
           agent.send(SIGHUP)
           try await agent.waitForLine(
-            containing: "cannot reload the configuration: --config: \(path) contains no settings")
+            containing: "cannot reload the configuration cause=\"--config: \(path) contains no settings")
           try FileManager.default.removeItem(atPath: path)
           agent.send(SIGHUP)
-          try await agent.waitForLine(containing: "cannot reload the configuration: --config: \(path) does not exist")
+          try await agent.waitForLine(
+            containing: "cannot reload the configuration cause=\"--config: \(path) does not exist")
 
           let pending = #"restart required settings="leave-timeout (5s → 6s), encrypt (not set → <secret>)""#
           let key = Data(repeating: 7, count: 32).base64EncodedString()
@@ -122,7 +123,8 @@ extension ProgramTests {
           try await agent.waitForLine(containing: "config=config/dkron.yml")
           try FileManager.default.removeItem(atPath: path)
           agent.send(SIGHUP)
-          try await agent.waitForLine(containing: "cannot reload the configuration: config/dkron.yml does not exist")
+          try await agent.waitForLine(
+            containing: "cannot reload the configuration cause=\"config/dkron.yml does not exist")
           try await agent.stop()
         }
       }
@@ -160,7 +162,7 @@ extension ProgramTests {
           }
           isUp.change { $0 = false }
           try await program.withAgent(flags + [FakeEC2.entry], variables: variables) { agent in
-            try await agent.waitForLine(containing: "dialing saved peers file=data/join/me.json count=1 ")
+            try await agent.waitForLine(containing: "dialing saved peers file=data/join/me.json count=1")
             try await agent.waitForLine(containing: "attempt=1 elapsed=")
             try await agent.stop()
           }

@@ -40,7 +40,6 @@ extension ProgramTests {
         let line = try await agent.waitForLine(containing: "cannot be reached: connection refused")
         #expect(line.contains("start it, or name its RPC address with --serf-rpc-addr"))
         try await agent.expectExit(.code(1))
-        #expect(agent.errors.contains("1 waiting for the join port (not known yet; set join-port)"))
       }
     }
 

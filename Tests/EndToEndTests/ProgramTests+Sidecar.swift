@@ -115,7 +115,7 @@ extension ProgramTests {
         let b = try SerfAgent("b", options: ["-encrypt=\(Self.keys[1])"])
         try await SerfAgent.run([a, b]) { _ in
           try await withSidecar(of: a, joining: b, ["--sidecar-keyring-file", ring]) { _, sidecar in
-            try await sidecar.waitForLine(containing: "it uses another key or label; give all members the same key")
+            try await sidecar.waitForLine(containing: #"seeds failed cause="it uses another key or label""#)
             for step in ["-install=\(Self.keys[1])", "-use=\(Self.keys[1])", "-remove=\(Self.keys[0])"] {
               #expect(try await a.command("keys", step).status == .code(0))
             }

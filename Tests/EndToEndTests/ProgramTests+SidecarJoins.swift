@@ -159,7 +159,8 @@ extension ProgramTests {
           for other in agents[1...3] { _ = try await agents[0].command("join", "\(other.address)") }
           try await withSidecar(on: network["a"], joining: agents[4], agents[5]) { _, sidecar in
             for (old, new) in zip(agents[2...3], agents[4...5]) {
-              try await sidecar.waitForLine(containing: "waiting for a seed | \(new.seed.endpoint): name conflict")
+              try await sidecar.waitForLine(
+                containing: "waiting for a seed seed=\(new.seed.endpoint) cause=\"name conflict")
               _ = try await old.command("leave")
               try await new.waitFor("a", "alive")
               try await eventually("a lists the new \(new.name)", within: Program.convergence) {

@@ -85,16 +85,12 @@ extension ProgramTests {
       try await IsolatedMachine.with { machine in
         let file = try machine.program.write("log-level: info\n", to: "second.yml")
         try await machine.withService { _ in
-          try await machine.withAgent("second", flags: ["--config", file, "--data-dir", "data"]) { second in
+          try await machine.withAgent("second", flags: ["--config", file, "--data-dir", "data"]) { _ in
             try machine.program.write("tags: {role: new}\n", to: "second.yml")
             let report = try await machine.run("doctor", "--data-dir", "second/data").output
-            try machine.program.write("{", to: "second.yml")
-            _ = try await machine.run("reload", "--config", file)
-            for text in [report, try await second.process.waitForLine(containing: "cannot reload")] {
-              let words = try #require(text.firstMatch(of: /'dkron (reload[^']*)'/)).1.split(separator: " ")
-              let result = try await machine.program.run(words.map(String.init), under: machine.entrance)
-              #expect(result.errors.hasPrefix("Using the agent 'second' "), "\(result)")
-            }
+            let words = try #require(report.firstMatch(of: /'dkron (reload[^']*)'/)).1.split(separator: " ")
+            let result = try await machine.program.run(words.map(String.init), under: machine.entrance)
+            #expect(result.errors.hasPrefix("Using the agent 'second' "), "\(result)")
           }
         }
       }

@@ -69,7 +69,7 @@ struct TritonWithSSHAgentTests {
       let report = try await lookUp(
         "http://127.0.0.1:9", key: "SHA256:ExiA/kCzfLSDlsIfB5h+g7Q3ym9F34KwQdv3jZWdxNI", agent)
       #expect(report.error?.code == .noCredentials)
-      #expect(report.error?.remedy.contains("it does not hold the key with the fingerprint key_id") == true)
+      #expect(report.error?.message.contains("it does not hold the key with the fingerprint key_id") == true)
     }
   }
 }

@@ -1,4 +1,6 @@
 import JoinMembership
+import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import GossipCore
@@ -40,7 +42,7 @@ struct JoinTests {
     return test
   }
 
-  func outcome(_ test: TestNode) -> SeedOutcome.Result? {
+  func outcome(_ test: TestNode) -> DialResult? {
     for case .joinFinished(Self.id, let result) in test.effects { return result }
     return nil
   }
@@ -137,7 +139,7 @@ struct JoinTests {
     #expect(reason.contains("not accepted") && reason.contains("10.0.0.1:8946"))
   }
 
-  static let replies: [([NodeState], SeedOutcome.Result)] = [
+  static let replies: [([NodeState], DialResult)] = [
     ([TestNode.record(1, name: "local")], .thisNode),
     ([], .refused),
     ([TestNode.record(2, state: .left), TestNode.record(3, state: .dead)], .refused),
@@ -146,7 +148,7 @@ struct JoinTests {
   ]
 
   @Test("A join needs a seed that knows another live member", arguments: replies)
-  func noOtherMember(nodes: [NodeState], expected: SeedOutcome.Result) throws {
+  func noOtherMember(nodes: [NodeState], expected: DialResult) throws {
     var (test, read) = try startJoin()
     test.step(.stream(read, .message(.pushPull(PushPull(isJoin: false, nodes: nodes)))))
     #expect(outcome(test) == expected)
@@ -190,7 +192,7 @@ struct JoinTests {
     #expect(test.openedStreams.count == 1)
   }
 
-  static let failures: [(StreamEvent, SeedOutcome.Result)] = [
+  static let failures: [(StreamEvent, DialResult)] = [
     (.failed(.refused), .refused), (.failed(.timedOut), .timedOut),
     (.failed(.otherCluster(reason: "no key fits")), .otherCluster(reason: "no key fits")),
     (.failed(.failed(reason: "no route")), .failed(reason: "no route")),
@@ -222,7 +224,7 @@ struct JoinTests {
     var unreachable = TestNode()
     unreachable.step(.join(Self.id, Self.seed))
     for (var test, expected) in [
-      (silent, SeedOutcome.Result.silent(at: GossipPort(8946, own: nil))), (unreachable, .timedOut),
+      (silent, DialResult.failed(.silent(at: GossipPort(8946, own: nil)))), (unreachable, .timedOut),
     ] {
       test.advance(by: .seconds(11))
       #expect(outcome(test) == expected)
@@ -243,9 +245,7 @@ struct JoinTests {
 
   @Test(
     "If a seed closes the connection without an answer, the reason names the likely cause for its port",
-    arguments: [
-      (6868, "Dkron's gRPC port"), (7373, "Serf's RPC port"), (8080, "Dkron's HTTP port"), (8946, "encrypt"),
-    ])
+    arguments: [(6868, "use the seed's gossip port"), (8946, "cluster-label")])
   func closed(port: UInt16, cause: String) throws {
     var test = TestNode()
     test.step(.join(Self.id, PeerAddress(Self.seed.address, port: port)))
@@ -282,10 +282,10 @@ struct JoinTests {
   }
 }
 
-extension SeedOutcome.Result {
+extension DialResult {
   /// The reason of a failure; nil for other results.
-  var failureReason: String? { if case .failed(let reason) = self { reason } else { nil } }
+  var failureReason: String? { if case .failed(let fault) = self { "\(fault.explanation)" } else { nil } }
 
   /// The reason why the seed belongs to another cluster; nil for other results.
-  var otherClusterReason: String? { if case .otherCluster(let reason) = self { reason } else { nil } }
+  var otherClusterReason: String? { if case .otherCluster(let fault) = self { fault.explanation.cause } else { nil } }
 }

@@ -27,7 +27,7 @@ struct GossipKeyTextTests {
 
   @Test("An error names the slip, but neither shows the key nor suggests a new one", arguments: slips)
   func slip(text: String, expected: String) throws {
-    let mistake = try #require(throws: GossipKeyText.Mistake.self) { try GossipKeyText.keys(in: Secret(text)) }
+    let mistake = try #require(throws: Explanation.self) { try GossipKeyText.keys(in: Secret(text)) }
     let message = "\(mistake.cause); \(mistake.remedy)"
     #expect(message.contains(expected), "\(message)")
     #expect(!message.contains(Self.key.prefix(8)) && !message.contains("keygen") && !message.contains("create"))

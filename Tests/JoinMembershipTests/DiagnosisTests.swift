@@ -1,4 +1,6 @@
 import Foundation
+import FoundationEssentials
+import JoinPrimitives
 import Testing
 
 @testable import JoinMembership
@@ -40,7 +42,7 @@ struct DiagnosisTests {
     }
   }
 
-  @Test("Two seeds with the same name stay in one finding, whose summary fits both")
+  @Test("Two seeds with the same name stay in one finding")
   func namesakes() {
     let findings = ["a", "b"].map { seed in
       let detail = Finding.Detail(seed, cause: "", about: [.member("n1")])
@@ -48,7 +50,7 @@ struct DiagnosisTests {
     }
     let problems = Diagnosis(findings, calmHeadline: "").problems
     #expect(problems.map { $0.details.map(\.subject) } == [["a", "b"]])
-    #expect(problems.map(\.summary) == ["an entry finds another cluster"])
+    #expect(problems.map(\.summary) == ["the obstacle of a"])
   }
 
   @Test("A merged finding has the worse severity, and one detail for each node")
@@ -77,13 +79,13 @@ struct DiagnosisTests {
     #expect(lines.suffix(from: 8) == ["and 493 more"])
   }
 
-  @Test("Subjects with different causes share the line of their remedy")
-  func sharedRemedy() {
-    let details = [("a", "one", "fix"), ("b", "two", "other"), ("c", "three", "fix")].map {
+  @Test("Subjects with the same cause and remedy share a line")
+  func sharedLine() {
+    let details = [("a", "one", "fix"), ("b", "two", "fix"), ("c", "one", "fix")].map {
       Finding.Detail($0, cause: $1, remedy: $2)
     }
     let lines = Finding(.refused, "", details: details).detailLines
-    #expect(lines == ["a: one", "c: three", "remedy for both: fix", "b: two; other"])
+    #expect(lines == ["a, c: one; fix", "b: two; fix"])
   }
 
   @Test(
@@ -111,7 +113,7 @@ struct DiagnosisTests {
       ("db-1.eu", "db-1.eu"), ("a b", #""a b""#), ("$(id)", #"\$\(id\)"#), ("a';id", #"a\'\;id"#), ("--prune", "NAME"),
     ])
   func argument(name: String, shown: String) {
-    #expect(LocalFacts(program: "dkron-sidecar").forceLeave(name) == "'dkron-sidecar force-leave \(shown)'")
+    #expect(SuggestedCommand.forceLeave(name) == "'dkron force-leave \(shown)'")
   }
 
   @Test(
@@ -121,14 +123,14 @@ struct DiagnosisTests {
       (8080, 8946, .dkron, "usually 8946"), (8500, 8301, .consulLAN, "usually 8301"), (80, 7946, .serf, "such as 8946"),
     ] as [(UInt16, UInt16, Product, String)])
   func port(dialed: UInt16, own: UInt16, product: Product, words: String) {
-    #expect(GossipPort(dialed, own: own, product: product).remedy.contains(words))
+    #expect(GossipPort(dialed, own: own, product: product).remedy().contains(words))
   }
 
-  @Test(
-    "A detail does not repeat its subject",
-    arguments: [("db", "db: x", "x"), ("db:1", "db: x", "x"), ("db2", "db: x", "db: x"), ("db:a", "db: x", "db: x")])
-  func repeatedSubject(subject: String, cause: String, shown: String) {
-    #expect(Finding.Detail(subject, cause: cause).cause == shown)
+  @Test("A kind that only ranks differently is reported under the name of another")
+  func reportedKinds() throws {
+    let finding = Finding(.noRoute, "")
+    #expect(finding.kind == .unreachable && finding.rank > Finding(.timedOut, "").rank)
+    #expect(try JSONDecoder().decode(Finding.self, from: JSONEncoder().encode(finding)).code == .unreachable)
   }
 
   @Test("An error without a remedy ends with its cause")

@@ -232,10 +232,13 @@ struct JoinRuleTests {
 
   @Test(
     "Where a refusal names dkron join, that joins",
-    arguments: all.filter { $0.verdict.obstacle?.result().explanation.remedy.contains("'dkron join") == true })
+    arguments: all.filter {
+      $0.verdict.obstacle?.fault(side: "this node").explanation.remedy.contains("'dkron join") == true
+    })
   func command(situation: Situation) {
     var situation = situation
-    situation.terms.allowsMerge = situation.verdict.obstacle?.result().explanation.remedy.contains("--merge") == true
+    situation.terms.allowsMerge =
+      situation.verdict.obstacle?.fault(side: "this node").explanation.remedy.contains("--merge") == true
     situation.terms.source = .command
     let verdict = situation.verdict
     #expect(verdict.answer == .join || situation.own[0].name == situation.seed[0].name && verdict.rule == .nameConflict)
@@ -260,8 +263,8 @@ struct JoinRuleTests {
   func selfElectedServers() throws {
     let situation = Situation("", .start, "", own: worker, seed: otherSingle) { $0.rivals = [single] }
     let obstacle = try #require(situation.verdict.obstacle)
-    #expect(obstacle.summary.contains("elected itself"))
-    #expect(obstacle.result().explanation.remedy.contains("bootstrap-expect"))
+    #expect(obstacle.fault(side: "").summary.contains("elected itself"))
+    #expect(obstacle.fault(side: "this node").explanation.remedy.contains("bootstrap-expect"))
   }
 
   @Test(
@@ -273,7 +276,7 @@ struct JoinRuleTests {
     ])
   func remedy(own: [Member], seed: [Member], words: String) throws {
     let situation = Situation("", .running, "", own: own, seed: seed) { $0.remember(strangers: seed) }
-    let text = try #require(situation.verdict.obstacle).result().explanation.description
+    let text = try #require(situation.verdict.obstacle).fault(side: "this node").explanation.description
     #expect(text.contains(words))
     #expect(text.contains("empty data-dir") != text.contains("dkron join"))
   }

@@ -23,7 +23,7 @@ struct MergeWarningTests {
     var warnings = listsFirst ? [memory.observe(census, during: &run, at: 1)] : []
     memory.learn(from: ExchangeResult(.joined(name: nil), situation.verdict), during: &run, at: 1)
     warnings += [1, 2].map { memory.observe(census, during: &run, at: $0) }
-    #expect(warnings.count { $0?.hasPrefix("clusters merged | the cluster of n11@") == true } == sides.warnings)
+    #expect(warnings.count { $0?.min()?.name == "n11" } == sides.warnings)
     #expect(memory.strangers.all.isEmpty && memory.strangeWorkers.all.isEmpty)
   }
 }

@@ -50,7 +50,7 @@ struct GoSyntaxTests {
       (String(repeating: "(", count: 500), "nested"),
     ])
   func invalid(expression: String, cause: String) {
-    let error = #expect(throws: PatternError.self) { _ = try Regex(goSyntax: expression) }
+    let error = #expect(throws: Explanation.self) { _ = try Regex(goSyntax: expression) }
     #expect(error?.description.contains(cause) == true)
   }
 }

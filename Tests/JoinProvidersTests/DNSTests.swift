@@ -123,8 +123,8 @@ import Testing
     let lookup = ProviderLookup(dns: ScriptedDNSClient(failure: .notFound))
     let error = try #require(await lookup.failure("provider=dns resolver=10.0.0.53 name=jobs.service.consul"))
     #expect(error.isMissingName)
-    #expect(error.message == "jobs.service.consul has no address at the name server 10.0.0.53")
-    #expect(error.remedy.hasPrefix("check the spelling; Consul lists only healthy instances"))
+    #expect(error.message == "jobs.service.consul: no address record at the name server 10.0.0.53")
+    #expect(error.remedy.hasPrefix("check the name"))
   }
 
   @Test("SRV records are ordered by priority, and their weight decides how often each is the first of its group")

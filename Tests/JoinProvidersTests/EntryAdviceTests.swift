@@ -16,7 +16,7 @@ struct EntryAdviceTests {
     arguments: [
       ("aws tag_key=role tag_value=server tag_key=project tag_value=p5", severalTags),
       ("gce label_key=a label_value=b label_key=c label_value=d", severalTags),
-      ("linode api_token=t tag_name=a tag_name=b", severalTags),
+      ("linode api_token=t tag_name=a tag_name=b", "use one tag that only this cluster has"),
       ("azure subscription_id=s tag_name=a tag_value=b tag_key=c", severalTags),
       ("vsphere tag_name=a tag_name=b", "use one tag that only this cluster has"),
       ("consul service=a tag=b tag=c", "write it once, with commas between its values"),

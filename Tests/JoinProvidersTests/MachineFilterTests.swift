@@ -28,32 +28,30 @@ struct MachineFilterTests {
     #expect(try self.filter("").accepts(tags: tags))
   }
 
-  private static let privateDefault = "by default, the private IPv4 address is used: "
-
   @Test(
-    "The addresses that a default passes over are recorded, with the option that selects them",
+    "The addresses that a default passes over are recorded, and no public one for a seed that refuses",
     arguments: [
-      ("", ["10.0.0.5", "10.0.0.5", "fe80::1"], "", ""),
+      ("", ["10.0.0.5", "10.0.0.5", "fe80::1"], [], [], []), ("", [], [], [], []),
+      ("", ["10.0.0.5", "10.0.1.5", "10.0.2.5"], [], ["subnet=NETWORK"], ["subnet=NETWORK"]),
       (
-        "", ["10.0.0.5", "10.0.1.5", "10.0.2.5"], "",
-        "by default, the first of several addresses is used: subnet=NETWORK gives another, such as 10.0.1.5"
+        "", ["10.0.0.5", "fd00::1", "203.0.113.1"], [], ["addr_type=private_v6", "addr_type=public_v4"],
+        ["addr_type=private_v6"]
       ),
-      (
-        "", ["10.0.0.5", "fd00::1", "203.0.113.1"], "",
-        privateDefault + "addr_type=private_v6 gives fd00::1, and addr_type=public_v4 gives 203.0.113.1"
-      ),
-      ("", ["2001:db8::1"], privateDefault + "addr_type=public_v6 gives 2001:db8::1", nil),
-      ("", [], privateDefault + "addr_type= changes that", nil),
-      ("addr_type=private_v4", ["10.0.0.5", "203.0.113.1"], "", ""), ("addr_type=public_v4", ["10.0.0.5"], "", ""),
-      ("subnet=10.0.0.0/8", ["10.0.0.5", "10.0.1.5", "fd00::1"], "", ""),
-    ] as [(String, [String], String, String?)])
-  func defaults(options: String, addresses: [String], ifAlone: String, ifNoAnswer: String?) throws {
+      ("", ["2001:db8::1"], ["addr_type=public_v6"], ["addr_type=public_v6"], []),
+      ("addr_type=private_v4", ["10.0.0.5", "203.0.113.1"], [], [], []),
+      ("addr_type=public_v4", ["10.0.0.5"], [], [], []),
+      ("subnet=10.0.0.0/8", ["10.0.0.5", "10.0.1.5", "fd00::1"], [], [], []),
+    ] as [(String, [String], [String], [String], [String])])
+  func defaults(options: String, addresses: [String], ifAlone: [String], ifNoAnswer: [String], ifRefused: [String])
+    throws
+  {
     let options = try ProviderLookup().resolve("provider=example token=canary \(options)").options
     let filter = try MachineFilter(options, addressType: ExampleCloud.addressType)
     for _ in 1...3 { _ = filter.result(name: nil, addresses: IPAddress.all(in: addresses)) }
-    #expect(options.defaults.all.advice(for: .noOtherNode) == ifAlone)
-    #expect(options.defaults.all.advice(for: .noAnswer) == ifNoAnswer ?? ifAlone)
-    #expect(options.defaults.all.advice(for: .failure) == "")
+    let settings = [Alternative.Trouble.noOtherNode, .noAnswer, .refusal, .failure].map {
+      options.alternatives.all.advice(for: $0).matches(of: /\w+=\w+/).map { String($0.output) }
+    }
+    #expect(settings == [ifAlone, ifNoAnswer, ifRefused, []])
   }
 
   @Test(

@@ -210,8 +210,8 @@ struct OCITests {
     let error = try #require(
       await lookup(["HOME": "/u"]).failure("provider=oci tag.dkron=server", ScriptedTransport { _ in .text(404) }))
     #expect(error.code == .noCredentials)
-    #expect(error.remedy.contains("/u/.oci/config does not exist"))
-    #expect(error.remedy.contains("cannot use the metadata service of Oracle Cloud"))
+    #expect(error.message.contains("/u/.oci/config does not exist"))
+    #expect(error.message.contains("cannot use the metadata service of Oracle Cloud"))
   }
 
   // MARK: - Errors

@@ -45,15 +45,14 @@ struct MissingNameTests {
       ("dkron.jobs.svc.cluster.local", Machine.podOnHostNetwork, "ClusterFirstWithHostNet"),
       ("dkron", .podOnHostNetwork, "ClusterFirstWithHostNet"),
       ("dkron.jobs.svc.cluster.local", .server, "only the DNS of Kubernetes has such names"),
-      ("dkron.jobs.svc.cluster.local", .pod, "check that the service exists"),
-      ("_gossip._tcp.dkron.jobs.svc", .pod, "with a port named gossip"),
+      ("dkron.jobs.svc.cluster.local", .pod, "check the service and its namespace"),
       ("dkron-0.dkron.jobs.svc.cluster.local", .pod, "needs a headless service"),
       ("dkron-0.dkron.web.svc", .pod, "needs a headless service"),
       ("dkron-0.dkron", .pod, "needs a headless service"),
-      ("dkron.jobs.svc", .pod, "if the service is headless"),
+      ("dkron.jobs.svc", .pod, "a headless service needs"),
       ("dkron.default.svc", .pod, "this pod is in jobs"),
-      ("dkron", .pod, "unless it is a service in jobs"),
-      ("tasks.jobs", .container, "Swarm lists only healthy containers"),
+      ("dkron", .pod, "this pod is in jobs"),
+      ("tasks.jobs", .container, "only once it is healthy"),
       ("jobs", .container, "the same Docker network"),
       ("jobs", .server, "has no search domain"),
       ("jobs", .office, "has the search domains corp.example"),
@@ -69,7 +68,7 @@ struct MissingNameTests {
       ("dkron.jobs.svc.cluster.local", Machine.pod, true), ("dkron.jobs", .pod, true), ("dkron", .pod, true),
       ("a.dkron.jobs", .pod, true), ("ec2.eu-west-9.amazonaws.com", .pod, false), ("dkron", .podOnHostNetwork, false),
       ("dkron.jobs.svc.cluster.local", .podInOtherDomain, false), ("dkron.jobs.svc", .server, false),
-      ("dkron.jobs.svc.cluster.local", .podOnHostNetwork, true),
+      ("dkron.jobs.svc.cluster.local", .podOnHostNetwork, false),
       ("jobs.svc.example.com", .pod, false), ("db.jobs.svc.example.com", .server, false),
     ])
   func readiness(name: String, machine: Machine, isSuspect: Bool) {
@@ -81,20 +80,21 @@ struct MissingNameTests {
     arguments: ["10-1-0-2.jobs.pod.cluster.local", "db.svc.corp.local", "dkron.jobs.svc.clusterset.local"],
     [Machine.pod, .server])
   func otherNames(name: String, machine: Machine) {
-    #expect(remedy(name, on: machine) == "check the spelling, or wait until the name is published")
+    #expect(remedy(name, on: machine) == "check the name, or wait until it is published")
   }
 
   @Test(
     "An error of systemd-resolved or Docker for a name without a dot points to the name first",
     arguments: [
-      ("jobs", Machine.systemd, "answered with REFUSED", true), ("jobs", .container, "answered with SERVFAIL", true),
-      ("jobs.example", .systemd, "answered with SERVFAIL", false), ("jobs", .server, "answered with REFUSED", false),
-      ("jobs", .systemd, "cannot be reached: Connection refused", false),
+      ("jobs", Machine.systemd, true, true), ("jobs", .container, true, true), ("jobs.example", .systemd, true, false),
+      ("jobs", .server, true, false), ("jobs", .systemd, false, false),
     ])
-  func refusedShortName(name: String, machine: Machine, cause: String, suspectsName: Bool) {
-    let error = NameResolutionError(name: name, reason: .failed(cause), configuration: machine.configuration)
+  func refusedShortName(name: String, machine: Machine, hasAnswered: Bool, suspectsName: Bool) {
+    let configuration = machine.configuration
+    let reason: NameResolutionError.Reason =
+      hasAnswered ? .rejected(by: configuration.servers[0], code: "REFUSED") : .failed("Connection refused")
+    let error = NameResolutionError(name: name, reason: reason, configuration: configuration)
     #expect(error.remedy.hasPrefix(suspectsName ? remedy(name, on: machine) : "check that server"))
-    #expect(error.remedy.hasSuffix("check the name servers behind that one") == suspectsName)
   }
 
   @Test(

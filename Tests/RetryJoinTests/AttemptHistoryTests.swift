@@ -20,13 +20,13 @@ struct AttemptHistoryTests {
     #expect(
       history.attempts(at: start.advanced(by: .seconds(12))) == [
         .init(
-          age: .seconds(2), number: nil, event: "rejoin check", details: "without finding a new member",
+          age: .seconds(2), number: nil, event: "rejoin check", details: "joined=none",
           summary: "Checked the entries, and joined no new member."),
         .init(
           age: .seconds(12), number: 3, event: "join failed",
           details:
-            "next_attempt=2.1s | seeds: 1 failed (10.0.0.5:8946): no route | hint: 'dkron doctor' tests all seeds",
-          summary: "Could not join: 1 address gave an error."),
+            "next_attempt=2.1s",
+          summary: "Could not join: of the seeds, 1 failed (10.0.0.5:8946)."),
       ])
   }
 
@@ -51,6 +51,5 @@ struct AttemptHistoryTests {
     loop.send(.reloaded(["b"], nil))
     loop.fail(0)
     #expect(loop.status.attempts.map(\.event) == ["join failed", "join failed"])
-    #expect(loop.status.attempts.last?.details.contains("| a: ") == true)
   }
 }

@@ -19,11 +19,11 @@ struct AttemptLogTests {
     for number in 1...2 {
       log.write(AttemptReport(number: number, conclusion: .failed, seeds: seeds, nextAttempt: .seconds(2)))
     }
-    let line =
-      "join failed details=attempt=1 next_attempt=2s | seeds: 1 failed (10.0.0.5:8946): the name is in use"
-      + " | hint: 'dkron doctor' tests all seeds"
-    #expect(capture.texts(.warning) == [line])
-    #expect(capture.texts(.info) == ["join failed details=attempt=2 repeats=1 next_attempt=2s"])
+    #expect(capture.texts(.warning) == ["seeds failed cause=the name is in use count=1 first=10.0.0.5:8946"])
+    #expect(
+      capture.texts(.info) == [
+        "join failed details=attempt=1 next_attempt=2s", "join failed details=attempt=2 repeats=1 next_attempt=2s",
+      ])
   }
 
   @Test(
@@ -51,8 +51,7 @@ struct AttemptLogTests {
     #expect(
       capture.texts(.info) == [
         "join failed details=attempt=1 next_attempt=2s",
-        "join failed details=attempt=1 late=true next_attempt=1s | seeds: 1 timed out (10.0.0.5:8946)"
-          + " | hint: timed out: check the address, and open the port in firewalls for TCP and UDP; 'dkron doctor' tests all seeds",
+        "join failed details=attempt=1 late=true next_attempt=1s",
         "join failed details=attempt=2 repeats=1 next_attempt=2s",
         "join failed details=attempt=2 late=true repeats=1 next_attempt=1s",
         "join failed details=attempt=4 repeats=3 next_attempt=2s",
@@ -80,9 +79,8 @@ struct RepeatFilterTests {
   private func report(
     _ number: Int, error: DiscoveryError = .unreachable, nextAttempt: Duration? = .seconds(3)
   ) -> AttemptReport {
-    let entry = EntryReport(entry: "a", found: 0, error: error, elapsed: .seconds(number))
-    return AttemptReport(
-      number: number, conclusion: .failed, entries: [.init("a", .answered(entry))],
+    AttemptReport(
+      number: number, conclusion: .failed, entries: [.init(source: "a", failure: error, age: .seconds(number))],
       nextAttempt: nextAttempt.map { $0 * number }
     )
   }
@@ -108,24 +106,14 @@ struct RepeatFilterTests {
   @Test("An attempt during a hold repeats the failure that has caused the hold, but no other")
   func hold() {
     func held(_ number: Int, because error: DiscoveryError) -> AttemptReport {
-      AttemptReport(number: number, conclusion: .failed, entries: [.init("a", .held(for: .seconds(3), because: error))])
+      AttemptReport(
+        number: number, conclusion: .failed, entries: [.init(source: "a", failure: error, heldFor: .seconds(3))])
     }
     var filter = RepeatFilter()
     #expect(filter.verdict(for: report(1, error: .denied)) == .full)
     #expect(filter.verdict(for: held(2, because: .denied)) == .repeated(1))
     #expect(filter.verdict(for: held(3, because: .unreachable)) == .full)
     #expect(filter.verdict(for: report(4)) == .repeated(1))
-  }
-
-  @Test("Failures that differ only in a request ID are equal, and those with other addresses are not")
-  func requestIDs() {
-    func error(_ request: String, _ address: String) -> DiscoveryError {
-      DiscoveryError(.serverFault, in: "aws", "\(address) answered 500 (request \(request))", remedy: "wait")
-    }
-    var filter = RepeatFilter()
-    #expect(filter.verdict(for: report(1, error: error("9e1f-4c2a-77aa01", "10.0.0.1"))) == .full)
-    #expect(filter.verdict(for: report(2, error: error("0b7d-11c3-42bb99", "10.0.0.1"))) == .repeated(1))
-    #expect(filter.verdict(for: report(3, error: error("0b7d-11c3-42bb99", "10.0.0.2"))) == .full)
   }
 
   @Test("The last attempt and every join are logged")

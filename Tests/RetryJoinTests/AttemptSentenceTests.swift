@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -8,18 +9,17 @@ import Testing
 @Suite("The sentence of an attempt")
 struct AttemptSentenceTests {
   private static let peer = AttemptReport.Peer(name: "n5", endpoint: Seed.host(5, port: 8946).endpoint)
-  private static let empty = AttemptReport.Entry("a", .answered(EntryReport(entry: "a", found: 0)))
-  private static let found = AttemptReport.Entry("b", .answered(EntryReport(entry: "b", found: 1)))
-  private static let failed = AttemptReport.Entry("c", .answered(EntryReport(entry: "c", found: 0, error: .denied)))
+  private static let empty = RetryJoinStatus.Entry(source: "a", answer: EntryReport(entry: "a", found: 0))
+  private static let found = RetryJoinStatus.Entry(source: "b", answer: EntryReport(entry: "b", found: 1))
+  private static let failed = RetryJoinStatus.Entry(source: "c", failure: .denied)
 
   private static func report(
-    _ conclusion: AttemptReport.Conclusion, _ entries: [AttemptReport.Entry] = [], peers: [AttemptReport.Peer] = [],
-    seeds results: [SeedOutcome.Result] = [], open: Int = 0, withoutPort: Int = 0
+    _ conclusion: AttemptReport.Conclusion, _ entries: [RetryJoinStatus.Entry] = [], peers: [AttemptReport.Peer] = [],
+    seeds results: [DialResult] = [], open: Int = 0
   ) -> AttemptReport {
     var seeds = SeedCounts()
     for (host, result) in zip(UInt8(2)..., results) { seeds.count(result, of: Seed.host(host, port: 8946).endpoint) }
     seeds.open = open
-    seeds.withoutPort = withoutPort
     return AttemptReport(number: 1, conclusion: conclusion, entries: entries, peers: peers, seeds: seeds)
   }
 
@@ -31,20 +31,20 @@ struct AttemptSentenceTests {
     (report(.failed, [empty, empty]), "Could not join: the entries found no node."),
     (report(.failed, [empty, failed, failed]), "Could not join: 2 lookups failed."),
     (
-      report(.failed, [.init("a", .held(for: .seconds(3), because: .denied)), .init("b", .running(found: 0))]),
+      report(.failed, [.init(source: "a", heldFor: .seconds(3)), .init(source: "b", isRunning: true)]),
       "Could not join: 1 lookup failed; 1 lookup had not ended."
     ),
     (
       report(.finishedLate, seeds: [.refused, .timedOut]),
-      "Could not join: 10.0.0.2:8946 refused the connection; 10.0.0.3:8946 did not answer."
+      "Could not join: of the seeds, 1 timed out (10.0.0.3:8946), 1 refused (10.0.0.2:8946)."
     ),
     (
       report(.failed, [found], seeds: [.failed(reason: "no route"), .otherCluster(reason: "another key")]),
-      "Could not join: 2 addresses gave an error."
+      "Could not join: of the seeds, 1 failed (10.0.0.2:8946), 1 failed (10.0.0.3:8946)."
     ),
     (
-      report(.failed, [found], open: 2, withoutPort: 1),
-      "Could not join: 2 addresses had not answered yet; 1 address had no port."
+      report(.failed, [found], open: 2),
+      "Could not join: of the seeds, 2 still being dialed."
     ),
     (report(.rejoinChecked, [found]), "Checked the entries, and joined no new member."),
     (
@@ -55,6 +55,6 @@ struct AttemptSentenceTests {
 
   @Test("A report is a sentence without fields, causes or remedies", arguments: sentences)
   func sentence(report: AttemptReport, text: String) {
-    #expect(AttemptSentence.text(report) == text)
+    #expect(report.sentence == text)
   }
 }

@@ -48,10 +48,7 @@ struct AttemptTests {
     let report = try #require(loop.reports.first)
     #expect(report.conclusion == .failed)
     #expect(report.seeds.refused.count == 1)
-    #expect(
-      report.entries.map(\.result) == [
-        .answered(EntryReport(entry: "", found: 1)), .answered(EntryReport(entry: "", found: 0, error: .unreachable)),
-      ])
+    #expect(report.entries.map(\.found) == [1, nil] && report.entries.map(\.failure) == [nil, .unreachable])
     #expect(loop.phase == .waiting)
     #expect(report.nextAttempt == loop.remaining(.wait))
   }
@@ -61,23 +58,21 @@ struct AttemptTests {
     var loop = TestLoop.started(["slow"])
     loop.fire(.attemptEnd)
     #expect(loop.now.offset == .seconds(30))
-    #expect(try #require(loop.reports.first).entries.map(\.result) == [.running(found: 0)])
+    #expect(try #require(loop.reports.first).entries.map(\.isRunning) == [true])
   }
 
   @Test("A slow lookup is not started twice, and its result counts in the attempt in which it ends")
   func slowLookup() throws {
-    var loop = TestLoop.started(["slow", "b"])
-    loop.fail(1)
+    var loop = TestLoop.started(["slow"])
     loop.fire(.attemptEnd)
-    #expect(loop.lookups(in: loop.fire(.wait)) == [1])
-    loop.fail(1)
+    #expect(loop.lookups(in: loop.fire(.wait)) == [])
     loop.answer(0, [.host(2)])
     #expect(loop.dials == [[.host(2, port: 8946)]])
     loop.finish([.host(2, port: 8946)], .timedOut)
     let report = try #require(loop.reports.last)
     #expect(report.number == 2)
-    #expect(report.entries.first?.result == .answered(EntryReport(entry: "", found: 1)))
-    #expect(loop.lookups(in: loop.fire(.wait)) == [0, 1])
+    #expect(report.entries.first?.found == 1)
+    #expect(loop.lookups(in: loop.fire(.wait)) == [0])
   }
 
   @Test("A lookup that ends between two attempts can still lead to a join")
@@ -137,10 +132,7 @@ struct AttemptTests {
     let report = try #require(loop.reports.first)
     #expect(report.seeds.timedOut.count == 4 - failing.nonzeroBitCount)
     for index in 0..<4 {
-      let expected: AttemptReport.EntryResult =
-        failing & (1 << index) != 0
-        ? .answered(EntryReport(entry: "", found: 0, error: .unreachable)) : .answered(EntryReport(entry: "", found: 1))
-      #expect(report.entries[index].result == expected)
+      #expect(report.entries[index].failure == (failing & (1 << index) != 0 ? .unreachable : nil))
     }
     // In the next attempt, the seeds of the working entries accept this node.
     loop.fire(.wait)
@@ -163,19 +155,6 @@ struct AttemptTests {
     #expect(loop.phase == .joined)
     #expect(loop.status.attempt == failures + 1)
     #expect(loop.warnings.isEmpty)
-  }
-
-  @Test("Each warning of a lookup is logged once, and at most 16 of them")
-  func warnings() {
-    var loop = TestLoop.started(["k8s"])
-    for number in 0..<40 {
-      let result = EntryReport(entry: "", found: 0, warnings: ["matches span namespaces", "warning \(number)"])
-      loop.send(.lookupFinished(0, result))
-      loop.fire(.wait)
-    }
-    #expect(
-      loop.warnings.filter { $0.contains("span namespaces") } == ["lookup warning | k8s: matches span namespaces"])
-    #expect(loop.warnings.count == 16)
   }
 
   @Test("The same random seed gives the same waits")

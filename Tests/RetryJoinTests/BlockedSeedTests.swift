@@ -1,4 +1,5 @@
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import JoinMembership
@@ -29,7 +30,10 @@ struct BlockedSeedTests {
     #expect(loop.phase == .joined)
     #expect(loop.remaining(.redial) == nil)
     #expect(loop.status.counters.seeds == ["failed": 1, "joined": 1])
-    #expect(loop.warnings.map { $0.hasPrefix("waiting for a seed | 10.0.0.2:8946: ") } == [true])
+    #expect(
+      loop.warnings.map { if case .blockedSeed(Seed.host(2, port: 8946).endpoint, _) = $0 { true } else { false } } == [
+        true
+      ])
     #expect(loop.actions.contains(.reportAwaited(.init(name: "seed", endpoint: seeds[0].endpoint))))
   }
 
@@ -53,7 +57,7 @@ struct BlockedSeedTests {
 
   @Test("The seed of a manual join keeps its terms, but only for the same node", arguments: [true, false])
   mutating func manual(allowsMerge: Bool) {
-    let outcome = SeedOutcome(seed: seeds[0], result: .failed(reason: "wait"))
+    let outcome = SeedOutcome(seeds[0], .failed(reason: "wait"))
     var verdict = JoinVerdict(.wait(.startingDkron), name: "seed")
     verdict.allowsMerge = allowsMerge
     loop.send(.manualOutcome(outcome, verdict))
@@ -230,7 +234,7 @@ struct BlockedSeedTests {
     loop.answer(0, [seeds[0]])
     loop.list([.server(3)] + (endsFirst ? [.server(2)] : []))
     let refusal = ExchangeResult.refusal(of: [.server(2)])
-    loop.send(.seedOutcome(SeedOutcome(seed: seeds[0], result: refusal.result), refusal.verdict))
+    loop.send(.seedOutcome(SeedOutcome(seeds[0], refusal.result), refusal.verdict))
     #expect(loop.warnings.isEmpty == endsFirst)
     if !endsFirst { loop.list([.server(2), .server(3)]) }
     #expect(loop.status.faults == [])

@@ -21,7 +21,7 @@ struct CompleteLookupTests {
   func incomplete(answer: ScriptedSource.Answer, lookups: Int) async {
     let second = ScriptedSource("b", answer)
     for _ in 1...2 {
-      let failure = await #expect(throws: CompleteLookup.Failure.self) {
+      let failure = await #expect(throws: Explanation.self) {
         try await lookup.run([first, second], joinPort: 7)
       }
       #expect(failure?.description.hasPrefix("b: ") == true)
@@ -32,13 +32,11 @@ struct CompleteLookupTests {
     #expect(second.lookupCount == lookups + 1)
   }
 
-  @Test(
-    "Only an entry with max= gets the advice to remove it",
-    arguments: [("provider=aws max=1", "remove max="), ("provider=aws", "see what 'dkron discover' skips")])
-  func partial(entry: String, remedy: String) async {
-    let failure = await #expect(throws: CompleteLookup.Failure.self) {
-      try await lookup.run([ScriptedSource(entry, .partial([.host(4)]))], joinPort: 7)
+  @Test("A partial result is not complete")
+  func partial() async {
+    let failure = await #expect(throws: Explanation.self) {
+      try await lookup.run([ScriptedSource("a", .partial([.host(4)]))], joinPort: 7)
     }
-    #expect(failure?.description == "\(entry): the results may be incomplete; \(remedy)")
+    #expect(failure?.cause == "a: the results may be incomplete")
   }
 }

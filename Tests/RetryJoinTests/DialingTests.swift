@@ -188,7 +188,7 @@ struct DialingTests {
   func unknownSeed() {
     var loop = TestLoop.started(["a"])
     loop.answer(0, [.host(2)])
-    #expect(loop.send(.seedOutcome(SeedOutcome(seed: .host(9, port: 8946), result: .refused))) == [])
+    #expect(loop.send(.seedOutcome(SeedOutcome(.host(9, port: 8946), .refused))) == [])
     #expect(loop.phase == .attempting)
   }
 }

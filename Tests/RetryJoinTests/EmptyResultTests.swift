@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import LocalSystem
 import Testing
 
@@ -77,7 +78,7 @@ struct EmptyResultTests {
   func causes() throws {
     var loop = Self.loop([.noMachine, .missingName, .refused, .noMachine])
     let problem = try #require(loop.status.firstProblem)
-    for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: a has no address", "10.0.0.4:8946"] {
+    for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: a: no address", "10.0.0.4:8946"] {
       #expect(problem.message.contains(cause))
     }
     loop.fire(.wait)
@@ -90,7 +91,7 @@ struct EmptyResultTests {
   @Test("The problem of many entries stays short")
   func manyEntries() throws {
     let message = try #require(Self.loop(Array(repeating: .refused, count: 200)).status.firstProblem?.message)
-    #expect(message.hasSuffix(" | and 192 more"))
+    #expect(message.hasSuffix("and 197 more: \(SeedFault.refused.explanation)"))
     #expect(message.count < 1000)
   }
 
@@ -102,22 +103,6 @@ struct EmptyResultTests {
     loop.fire(.wait)
     Self.end(&loop, with: [.failure, .refused])
     #expect(loop.status.findings().map { $0.message.contains("10.0.0.3") } == [true])
-  }
-
-  @Test("A query that finds no machine warns once if another entry hides that", arguments: [true, false])
-  func hiddenQuery(isJoined: Bool) {
-    var loop = TestLoop.started(["cloud", "a"])
-    for answer in [.failure, .noMachine, .noMachine] as [Answer] {
-      Self.end(&loop, with: [answer])
-      loop.answer(1, [.host(isJoined ? 2 : 1)])
-      if isJoined { loop.finish([.host(2, port: 8946)], .joined(name: "b")) }
-      loop.fire(.wait)
-      loop.beginRejoinCheck()
-    }
-    #expect(
-      loop.warnings.filter { $0.hasPrefix("lookup warning") } == [
-        "lookup warning | cloud: nothing found: no machine matched"
-      ])
   }
 
   @Test("A seed of another cluster is the only problem")

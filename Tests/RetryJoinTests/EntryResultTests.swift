@@ -1,6 +1,7 @@
 import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -8,7 +9,7 @@ import Testing
 @Suite("The result of each entry")
 struct EntryResultTests {
   private func results(_ loop: TestLoop) -> [String] {
-    loop.status.entries.map { AttemptLine.describe($0) }
+    loop.status.entries.map(\.result)
   }
 
   @Test("Each entry has its own result, even if several entries find the same seed")
@@ -31,7 +32,7 @@ struct EntryResultTests {
       results(loop) == [
         "joined", "refused at port 8946", "timed out at port 8946", "this node",
         "2 found: 1 joined, 1 refused (10.0.0.3:8946)",
-        "lookup failed: x is not resolvable yet; check the name", "nothing found",
+        "lookup failed: x is not resolvable yet; check the name", "nothing found: no address",
       ])
     #expect(loop.status.entries.map { $0.seeds?.counts["joined"] } == [1, nil, nil, nil, 1, nil, nil])
   }
@@ -105,29 +106,13 @@ struct AssumedPortTests {
   private static let local = LocalNode(
     joinPort: 9000, usualPort: 8946, addresses: LocalAddresses(bound: HostPort(Seed.host(1).address, port: 9000)))
 
+  private static let ownPort = "set join-port: an entry without a port gets this node's own, 9000"
+
   static let hints: [(entry: String, seed: Seed, hint: String)] = [
-    (
-      "10.0.0.2", .host(2),
-      "10.0.0.2 names no port, so port 9000 of this node's own bind-addr was dialed;"
-        + " if members listen at another port, add it, as in 10.0.0.2:8946, or set join-port;"
-        + " refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
-    ),
-    (
-      "10.0.0.1", .host(1),
-      "this is correct for the first node of a cluster; on any other node, check the entries:"
-        + " 10.0.0.1 names no port, so port 9000 of this node's own bind-addr was dialed;"
-        + " if members listen at another port, add it, as in 10.0.0.1:8946, or set join-port"
-    ),
-    (
-      "provider=aws tag_key=dkron", .host(2),
-      "an entry names no port, so port 9000 of this node's own bind-addr was dialed;"
-        + " if members listen at another port, set join-port;"
-        + " refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
-    ),
-    (
-      "10.0.0.2:9000", .host(2, port: 9000),
-      "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
-    ),
+    ("10.0.0.2", .host(2), "add the port, as in 10.0.0.2:8946, or \(ownPort)"),
+    ("10.0.0.1", .host(1), "add the port, as in 10.0.0.1:8946, or \(ownPort)"),
+    ("provider=aws tag_key=dkron", .host(2), ownPort),
+    ("10.0.0.2:9000", .host(2, port: 9000), SeedFault.refused.explanation.remedy),
   ]
 
   @Test("If the seeds were dialed at this node's own port, the hint names the port and a remedy", arguments: hints)
@@ -147,20 +132,18 @@ struct AssumedPortTests {
     var configured = TestLoop.started(["10.0.0.2"], local: LocalNode(joinPort: 9000))
     configured.answer(0, [.host(2)])
     configured.finish([.host(2, port: 9000)], .refused)
-    #expect(
-      configured.status.hint
-        == "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds")
+    #expect(configured.status.hint == SeedFault.refused.explanation.remedy)
   }
 
   @Test(
     "The hint names firewalls for each way in which they block, unless a seed has another key",
-    arguments: [SeedOutcome.Result.refused, .timedOut, .failed(reason: "no route to the host")], [true, false])
-  func firewalls(result: SeedOutcome.Result, hasOtherKey: Bool) {
+    arguments: [DialResult.refused, .timedOut, .noRoute], [true, false])
+  func firewalls(result: DialResult, hasOtherKey: Bool) {
     var loop = TestLoop.started()
     loop.answer(0, [.host(2), .host(3)])
     loop.finish([.host(2, port: 8946)], result)
     loop.finish([.host(3, port: 8946)], hasOtherKey ? .otherCluster(reason: "another key") : result)
-    #expect(loop.status.hint?.contains("firewall") == !hasOtherKey)
+    #expect(loop.status.hint?.contains("firewall") ?? false == !hasOtherKey)
   }
 
   @Test("A result is as old as its lookup, but that of a live member's address is current")

@@ -27,7 +27,7 @@ struct FurtherPagesTests {
     #expect(loop.machine.pageDemand == .skip)
     loop.send(.lookupFinished(0, EntryReport(entry: "", found: 2, hasSkippedPages: true)))
     #expect(loop.status.entries[0].hasSkippedPages)
-    #expect(AttemptLine.describe(loop.status.entries[0]).contains("list not read to its end"))
+    #expect(loop.status.entries[0].result.contains("list not read to its end"))
     loop.beginRejoinCheck()
     #expect(loop.machine.pageDemand == .read)
     loop.answer(0)

@@ -15,11 +15,9 @@ struct HeldEntryTests {
     loop.fail(1)
     #expect(loop.lookups(in: loop.fire(.wait)) == [1])
     loop.fail(1)
-    let result = try #require(loop.reports.last?.entries.first?.result)
-    guard case .held(let wait, because: .throttled(for: .seconds(600))) = result else {
-      Issue.record("the entry is not held: \(result)")
-      return
-    }
+    let entry = try #require(loop.reports.last?.entries.first)
+    let wait = try #require(entry.heldFor)
+    #expect(entry.failure?.code == .throttled)
     #expect((.seconds(500) ... .seconds(660)).contains(wait))
   }
 
@@ -56,7 +54,7 @@ struct HeldEntryTests {
     let actions = loop.fire(.isolation, answersSavedPeers: false)
     #expect(loop.phase == .waiting)
     #expect(loop.lookups(in: actions).isEmpty)
-    #expect(loop.warnings.last?.hasPrefix("all lookups paused next_attempt=10m") == true)
+    #expect(loop.warnings.last == loop.remaining(.wait).map { .allLookupsPaused(for: $0) })
     #expect(actions.contains(.readSavedPeers))
     loop.send(.savedPeers([.host(2, port: 8946)]))
     loop.fire(.gather)

@@ -19,7 +19,7 @@ struct LimitTests {
     #expect(exhaustion.attempts == limit)
     #expect(
       exhaustion.reasons == [
-        .init(entry: "a", reason: "failed: x is not resolvable yet; check the name", kind: LoopEntry(text: "a").kind)
+        .init(entry: "a", reason: "failed: x is not resolvable yet; check the name")
       ])
     #expect(loop.reports.count == limit)
     #expect(loop.reports.last?.nextAttempt == nil)

@@ -54,7 +54,7 @@ struct ManualJoinTests {
     try await clock.waitForSleepers(count: 1)
     clock.advance(by: .seconds(5))
     let words = await outcomes.map(\.summary)
-    #expect(words.prefix(2) == ["join failed | no answer yet", "join failed | seeds: 1 still being dialed"])
+    #expect(words.prefix(2) == ["join failed | the lookup has not ended", "join failed | seeds: 1 still being dialed"])
     #expect(words.last?.hasPrefix("joined n2 (10.0.0.2:8946) in ") == true)
     #expect(slow.runningCount == 0)
     try await driver.waitForOpenJoins(count: 0)

@@ -36,7 +36,7 @@ struct MembershipTests {
     let delay = try #require(loop.remaining(.isolation))
     #expect(delay <= .seconds(1))
     #expect(loop.lookups(in: loop.fire(.isolation)) == [0])
-    #expect(loop.warnings == ["all other members lost | joining again"])
+    #expect(loop.warnings == [.allMembersLost])
     #expect(loop.status.attempt == 2)
   }
 

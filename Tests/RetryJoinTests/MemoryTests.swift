@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -15,7 +16,7 @@ struct MemoryTests {
 
   private mutating func refuse(_ strangers: [Member]) {
     let exchange = ExchangeResult.refusal(of: strangers)
-    loop.send(.seedOutcome(SeedOutcome(seed: .host(11, port: 8946), result: exchange.result), exchange.verdict))
+    loop.send(.seedOutcome(SeedOutcome(.host(11, port: 8946), exchange.result), exchange.verdict))
   }
 
   @Test(
@@ -131,7 +132,7 @@ struct MemoryTests {
     loop.list(blue)
     refuse(green + [.server(21)])
     for count in [1, 3, 3] { loop.list(blue + green.prefix(count)) }
-    #expect(loop.warnings.count { $0.hasPrefix("clusters merged | ") } == 1)
+    #expect(loop.warnings.count { if case .clustersMerged = $0 { true } else { false } } == 1)
     #expect(loop.machine.terms.memory.strangers.all.map(\.name) == ["n21"])
     #expect(loop.machine.terms.memory.servers.all.count == 6)
   }

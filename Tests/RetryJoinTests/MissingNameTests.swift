@@ -87,7 +87,7 @@ struct MissingNameTests {
     loop.send(.lookupFinished(1, report))
     let attempt = try #require(loop.reports.first)
     #expect(attempt.conclusion == .alone)
-    #expect(AttemptLine.parts(attempt).contains { $0.hasPrefix("b.example: failed: b.example has no address") })
+    #expect(attempt.entries.last?.failure?.isMissingName == true)
   }
 
   @Test("With a missing name, a node is alone and does not give up, unless it makes only one attempt")

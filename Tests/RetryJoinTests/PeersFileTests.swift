@@ -84,7 +84,7 @@ struct PeersFileTests {
         #expect(file().load().objection == "the file is invalid", "\(text)")
         let log = LogCapture()
         #expect(PeersFileStore(file: file(), logger: log.logger).recall() == ClusterMemory())
-        #expect(log.text.contains("saved peers ignored file=\(file().path) | the file is invalid"))
+        #expect(log.text.contains("saved peers ignored cause=the file is invalid file=\(file().path)"))
       }
       try String(repeating: " ", count: 4 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
       #expect(file().load().objection == "\(file().path) is larger than 3145728 bytes")

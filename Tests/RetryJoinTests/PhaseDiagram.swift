@@ -154,7 +154,7 @@ extension TestLoop {
   fileprivate var runningLookup: Int? { machine.search.entries.running.min() }
 
   /// Ends the dial of the seed, if there is one.
-  fileprivate mutating func finishDial(_ result: SeedOutcome.Result) {
+  fileprivate mutating func finishDial(_ result: DialResult) {
     if machine.isDialing { finish([.host(2, port: 8946)], result) }
   }
 }

@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -9,7 +10,7 @@ struct ProbeTests {
   private static let seed = Seed.host(2, port: 8946)
 
   /// Returns a loop whose first attempt has failed, and that waits about 30 s for the second of three.
-  private func waiting(_ seeds: [Seed] = [seed], _ result: SeedOutcome.Result = .refused, canProbe: Bool = true)
+  private func waiting(_ seeds: [Seed] = [seed], _ result: DialResult = .refused, canProbe: Bool = true)
     -> TestLoop
   {
     var loop = TestLoop()
@@ -25,7 +26,7 @@ struct ProbeTests {
 
   /// Fires the timer, ends the probes with a result, and returns their seeds.
   @discardableResult
-  private func probe(_ loop: inout TestLoop, _ result: SeedOutcome.Result?) -> [Seed] {
+  private func probe(_ loop: inout TestLoop, _ result: DialResult?) -> [Seed] {
     guard case .probe(let seeds)? = loop.fire(.probe).first else { return [] }
     if let result { for seed in seeds { loop.send(.probeOutcome(seed, isUp: result == .joined(name: nil))) } }
     loop.fire(.gather)
@@ -34,8 +35,8 @@ struct ProbeTests {
 
   @Test(
     "A seed that starts late is joined within a second, without another lookup",
-    arguments: [SeedOutcome.Result.refused, .timedOut, .failed(reason: "no route to the host")])
-  func lateSeed(result: SeedOutcome.Result) throws {
+    arguments: [DialResult.refused, .timedOut, .failed(reason: "no route to the host")])
+  func lateSeed(result: DialResult) throws {
     var loop = waiting([Self.seed], result)
     for _ in 0..<10 {
       #expect(try #require(loop.remaining(.probe)) < .seconds(1))

@@ -131,9 +131,11 @@ struct RejoinTests {
       loop.answer(0, [.host(8), .host(9)])
       loop.finish([.host(8, port: Self.port), .host(9, port: Self.port)], .otherCluster(reason: reason))
       #expect(
-        AttemptLine.describe(loop.status.entries[0]).hasSuffix("2 failed (10.0.0.8:8946, 10.0.0.9:8946): \(reason)"))
+        loop.status.entries[0].result.hasSuffix("2 failed (10.0.0.8:8946, 10.0.0.9:8946): \(reason)"))
     }
-    #expect(loop.warnings == ["green", "red"].map { "other cluster found | 10.0.0.8:8946: \($0)" })
+    #expect(
+      loop.warnings
+        == ["green", "red"].map { .otherCluster(Seed.host(8, port: Self.port).endpoint, .otherCluster($0)) })
   }
 
   @Test(

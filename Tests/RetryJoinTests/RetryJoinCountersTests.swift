@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin

@@ -28,7 +28,7 @@ struct RetryJoinRunnerTests {
       #expect(driver.dials == [[.host(2, port: 8946)]])
       #expect(
         log.texts(.info) == [
-          "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946 | seeds: 1 joined, 1 is this node"
+          "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946"
         ])
       #expect(service.status.phase == .joined)
       #expect(source.lookupCount == 1)
@@ -145,7 +145,7 @@ struct RetryJoinRunnerTests {
       try await log.waitForEntry(containing: "other_live_members=0")
       clock.advance(by: .seconds(1))
       try await log.waitForEntry(containing: "join failed details=attempt=2 ")
-      #expect(log.texts(.warning) == ["all other members lost | joining again"])
+      #expect(log.texts(.warning).first == "all other members lost")
     }
   }
 
@@ -171,7 +171,7 @@ struct RetryJoinRunnerTests {
       try await old.waitForRunningLookups(count: 1)
       service.reload([ScriptedSource("new", .seeds([.host(2)]))])
       try await log.waitForEntry(
-        containing: "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946 | new: 1 found")
+        containing: "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946")
       try await old.waitForRunningLookups(count: 0)
     }
   }
@@ -196,7 +196,7 @@ struct RetryJoinRunnerTests {
     service.reload([ScriptedSource("new", .seeds([.host(2)]))])
     try await fixture.run(service) { [log] in
       try await log.waitForEntry(
-        containing: "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946 | new: 1 found")
+        containing: "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946")
       #expect(service.status.entries.map(\.entry) == ["new"])
     }
   }
@@ -249,9 +249,8 @@ struct RetryJoinRunnerTests {
         #expect(driver.dials.count == attempt)
         clock.advance(by: try #require(service.status.nextAttempt) + .milliseconds(1))
       }
-      let line = "dialing saved peers file=\(file.path) count=1 | the entries have brought no member"
+      let line = "dialing saved peers count=1 file=\(file.path)"
       #expect(log.texts(.info).count { $0 == line } == 1)
-      #expect(log.texts(.debug).count { $0 == line } >= 4)
     }
   }
 

@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import Logging
 import Testing
 
 @testable import LocalSystem
@@ -93,16 +94,16 @@ struct SlowSourceTests {
       clock.advance(by: .seconds(30))
       // A name without an answer is soon also looked up for IPv4 and IPv6 separately, with eight threads each.
       try await blocked.waitUntil { $0.count == 24 }
-      let first = try await log.waitForEntry(containing: "join failed details=attempt=1 ").text
-      #expect(first.contains("provider=silent: no answer yet | provider=sleep: no answer yet | silent1.example: no"))
+      try await log.waitForEntry(containing: "join failed details=attempt=1 ")
+      #expect(log.texts(.warning).first == "lookup is slow cause=no answer yet entry=provider=silent")
       clock.advance(by: try #require(service.status.nextAttempt) + .milliseconds(1))
       try await eventually("the second attempt") { service.status.attempt == 2 }
       // The lookups still run in the second attempt, which ends when they time out.
       #expect(requests.current == 1)
       #expect(SleepingProvider.processCount == 1)
       clock.advance(by: .seconds(60) - clock.now.offset)
-      let second = try await log.waitForEntry(containing: "join failed details=attempt=2 ").text
-      #expect(second.contains("provider=silent: failed: no answer within 1m;"))
+      try await log.waitForEntry(containing: "join failed details=attempt=2 ")
+      #expect(service.status.entries[0].failure?.code == .timedOut)
       #expect(requests.current == 0)
       try await eventually("the program has ended") { SleepingProvider.processCount == 0 }
 

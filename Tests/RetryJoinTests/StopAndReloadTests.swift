@@ -55,7 +55,7 @@ struct StopAndReloadTests {
     for event in [
       RetryJoinEvent.started, .local(.sample), .page(0, [.host(3)]), .members(live: 3),
       .lookupFinished(0, EntryReport(entry: "", found: 0)), .savedPeers([.host(3)]), .membersUnknown,
-      .seedOutcome(SeedOutcome(seed: .host(2, port: 8946), result: .refused)), .reloaded(["b"]), .manualJoin,
+      .seedOutcome(SeedOutcome(.host(2, port: 8946), .refused)), .reloaded(["b"]), .manualJoin,
       .stopRequested,
     ] { #expect(loop.send(event) == []) }
     #expect(loop.phase == .stopped)

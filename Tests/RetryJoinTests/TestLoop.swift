@@ -89,8 +89,8 @@ struct TestLoop {
   }
 
   /// Ends the dials of these seeds with a result.
-  mutating func finish(_ seeds: [Seed], _ result: SeedOutcome.Result) {
-    for seed in seeds { send(.seedOutcome(SeedOutcome(seed: seed, result: result))) }
+  mutating func finish(_ seeds: [Seed], _ result: DialResult) {
+    for seed in seeds { send(.seedOutcome(SeedOutcome(seed, result))) }
   }
 
   /// Ends the dial of a seed with an obstacle.
@@ -100,7 +100,7 @@ struct TestLoop {
     verdict.side = side
     verdict.run = run
     if obstacle == .unreadSeeds { verdict.pause = .seconds(10) }
-    send(.seedOutcome(SeedOutcome(seed: seed, result: obstacle.result()), verdict))
+    send(.seedOutcome(SeedOutcome(seed, obstacle.result()), verdict))
   }
 
   /// Reports the other live members of the server at host 1.
@@ -135,8 +135,8 @@ struct TestLoop {
     actions.compactMap { if case .dial(let seeds) = $0 { seeds } else { nil } }
   }
 
-  var warnings: [String] {
-    actions.compactMap { if case .warn(let text) = $0 { text } else { nil } }
+  var warnings: [LoopWarning] {
+    actions.compactMap { if case .warn(let warning) = $0 { warning } else { nil } }
   }
 
   /// The error of a loop that has given up.

@@ -14,6 +14,9 @@ struct ModuleTests {
     // The logarithm.
     "Sources/Gossip/GossipCore/Membership/Suspicion.swift": ["Glibc"],
     "Sources/Gossip/GossipCore/Node/GossipTiming.swift": ["Glibc"],
+    // Only the texts of suggested commands depend on these.
+    "Sources/Support/JoinPrimitives/ProgramName.swift": ["Synchronization"],
+    "Sources/Support/JoinPrimitives/SuggestedCommand.swift": ["Synchronization"],
     // Decodes UTF-16.
     "Sources/Support/JoinPrimitives/SavedText.swift": ["FoundationEssentials"],
     // Converts the address structures of the C library.

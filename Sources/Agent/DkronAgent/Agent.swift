@@ -92,10 +92,10 @@ package enum Agent {
     logger.info("agent started", metadata: ["version": "\(Version.current)", "config": "\(file)"])
     for warning in configuration.warnings { logger.warning("\(warning)") }
     if configuration.entries.isEmpty, configuration.isSidecar {
-      logger.warning("retry-join is empty | the sidecar only shows the members; to join its program, use --retry-join")
+      logger.warning("the sidecar only shows the members", Explanation("retry-join is empty"))
     } else if configuration.entries.isEmpty {
       logger.info(
-        "retry-join is empty | other nodes can join this one; to join a cluster from here, use --retry-join ADDRESS")
+        "retry-join is empty", metadata: ["hint": "other nodes can join this one, or add --retry-join ADDRESS"])
     }
     if configuration[Settings.membership] == .stub {
       logger.warning(

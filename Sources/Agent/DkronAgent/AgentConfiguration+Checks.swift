@@ -9,7 +9,7 @@ extension AgentConfiguration {
   /// outdated, and are no excuse.
   package func requireMeantSettings() throws(CommandFailure) {
     // A file that was not read may have both.
-    let others = signsOfEntries.filter { sign in !signsOfKey.contains { $0.remedy == sign.remedy } }
+    let others = signsOfEntries.filter { sign in !signsOfKey.contains { $0.origin == sign.origin } }
     let reasons = (signsOfKey + others).map { CommandFailure.Reason($0.explanation) }
     if reasons.isEmpty { return }
     throw CommandFailure(.configuration, reasons: reasons, logFormat: self[Settings.logFormat])

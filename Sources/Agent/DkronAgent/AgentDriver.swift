@@ -5,6 +5,7 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import PeerDiscovery
 internal import PeerGossip
+internal import Synchronization
 
 /// What a driver offers for the status and the commands of the agent. Each part has a default.
 protocol AgentDriver: MembershipDriver {
@@ -16,6 +17,8 @@ protocol AgentDriver: MembershipDriver {
   var voteReceiver: SidecarMembership? { get }
   /// How to change the keys without such a node.
   var keysRemedy: String { get }
+  /// The error behind the last event `unavailable`, which has only its text.
+  var failure: MembershipError? { get }
   /// The driver's own metrics.
   var metrics: [MetricFamily] { get }
   /// Returns whether the driver already uses the keys of this new value of `encrypt`.
@@ -37,6 +40,7 @@ extension AgentDriver {
   var keyRingOwner: GossipMembership? { nil }
   var voteReceiver: SidecarMembership? { nil }
   var keysRemedy: String { "use 'serf keys'" }
+  var failure: MembershipError? { nil }
   var metrics: [MetricFamily] { [] }
   func uses(configured keys: KeyRing) async -> Bool { false }
   func latencies() async -> [String: MemberLatency] { [:] }
@@ -55,7 +59,9 @@ extension StubMembership: AgentDriver {
   nonisolated var keysRemedy: String { "use --membership gossip" }
 }
 
-extension SerfMembership: AgentDriver {}
+extension SerfMembership: AgentDriver {
+  nonisolated var failure: MembershipError? { lastFailure.withLock { $0 } }
+}
 
 extension GossipDriver: AgentDriver {
   var addressMonitor: AddressMonitor? { monitor }
@@ -75,6 +81,7 @@ extension GossipDriver: AgentDriver {
 
 extension SidecarDriver: AgentDriver {
   var voteReceiver: SidecarMembership? { sidecar }
+  var failure: MembershipError? { sidecar.lastFailure.withLock { $0 } }
   var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
   func uses(configured keys: KeyRing) async -> Bool { await sidecar.primaryKey == keys.primary }
   func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }

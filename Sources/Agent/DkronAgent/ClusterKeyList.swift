@@ -2,7 +2,6 @@ internal import GossipCore
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import PeerGossip
 
 /// The gossip keys of all live members, to find a key by its ID, and to check a change before it cuts off members.
@@ -23,7 +22,8 @@ struct ClusterKeyList {
   func key(_ text: Secret) throws -> GossipKey {
     if let key = known.first(where: { $0.id == text.reveal() }) { return key }
     if text.reveal().wholeMatch(of: /[0-9a-f]{6,10}/) != nil {
-      throw RequestRejection.invalid("no member has a key with this ID; \(Self.command("list")) shows the IDs")
+      throw RequestRejection.invalid(
+        "no member has a key with this ID; \(SuggestedCommand.text("keys list")) shows the IDs")
     }
     let ring: KeyRing
     do {
@@ -44,15 +44,16 @@ struct ClusterKeyList {
   func nextStep(after action: KeyRequest.Action, _ key: GossipKey?, configured: KeyRing?) -> String? {
     let others = known.filter { action == .install || $0 != key }
     if let key, action == .install, users(of: key).count < answers.count {
-      return "to encrypt with the new key, run \(Self.command("use \(key.id)"))"
+      return "to encrypt with the new key, run \(SuggestedCommand.text("keys use \(key.id)"))"
     }
     if action == .use {
-      return others.first.map { "to remove the old key, run \(Self.command("remove \($0.id)"))" }
+      return others.first.map { "to remove the old key, run \(SuggestedCommand.text("keys remove \($0.id)"))" }
     }
     // The order of the keys does not show which of them is newer.
     if let spare = others.dropFirst().first {
-      return "if \(spare.id) is the new key, run \(Self.command("use \(spare.id)")); if it is an old one, run "
-        + Self.command("remove \(spare.id)")
+      return
+        "if \(spare.id) is the new key, run \(SuggestedCommand.text("keys use \(spare.id)")); if it is an old one, run "
+        + SuggestedCommand.text("keys remove \(spare.id)")
     }
     guard action == .remove, let last = others.first, [last] != configured?.keys else { return nil }
     return "to finish, set encrypt to the new key on all nodes; running agents need no restart"
@@ -66,7 +67,7 @@ struct ClusterKeyList {
       let lacking = members.filter { answers[$0].map { !$0.keys.contains(key.base64.reveal()) } ?? false }
       if !lacking.isEmpty {
         // An ID stands only for a key that a member has.
-        let install = Self.command("install \(known.contains(key) ? key.id : "KEY")")
+        let install = SuggestedCommand.text("keys install \(known.contains(key) ? key.id : "KEY")")
         return "the key is not installed on \(lacking.abridged(to: 5)); run \(install) first"
       }
     case .remove:
@@ -74,7 +75,7 @@ struct ClusterKeyList {
       if !using.isEmpty {
         let step = known.last { $0 != key }.map { "use \($0.id)" } ?? "install NEW-KEY"
         return
-          "the key still encrypts on \(using.abridged(to: 5)); if it is the old key, run \(Self.command(step)) first"
+          "the key still encrypts on \(using.abridged(to: 5)); if it is the old key, run \(SuggestedCommand.text("keys \(step)")) first"
       }
     }
     let silent = members.filter { answers[$0] == nil }
@@ -105,7 +106,4 @@ struct ClusterKeyList {
   private func users(of key: GossipKey) -> [String] {
     members.filter { answers[$0]?.keys.first == key.base64.reveal() }
   }
-
-  /// Returns a subcommand of `keys` in quotes, in the form that the command completes with its own flags.
-  private static func command(_ arguments: String) -> String { "'\(ProgramName.current) keys \(arguments)'" }
 }

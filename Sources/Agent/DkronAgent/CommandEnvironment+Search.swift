@@ -1,5 +1,7 @@
 package import AgentConfiguration
+internal import FoundationEssentials
 internal import Glibc
+package import JoinPrimitives
 internal import LocalSystem
 
 extension CommandEnvironment {
@@ -30,8 +32,18 @@ extension CommandEnvironment {
   /// Returns the client for the chosen agent. The commands that it suggests reach that agent from this shell.
   package func agent(of choice: AgentChoice, timeout: Duration = .seconds(10)) throws(CommandFailure) -> LocalAgent {
     let folder: String = try choice.folder()
-    let suggestions = SuggestedCommands(
-      folder: choice.isNamed ? folder : nil, needsSudo: geteuid() == 0 && variables["SUDO_USER"] != nil)
-    return LocalAgent(dataDirectory: folder, timeout: timeout, suggestions: suggestions)
+    SuggestedCommand.aim(at: .init(dataDirectory: choice.isNamed ? folder : nil, needsSudo: runsWithSudo))
+    return LocalAgent(dataDirectory: folder, timeout: timeout)
   }
+
+  /// Returns how the commands that an agent suggests reach it from any shell. They find the service by themselves.
+  package func target(ofAgentIn folder: String) -> SuggestedCommand.Target {
+    if folder == LocalAgent.serviceDirectory {
+      return .init(needsSudo: runsWithSudo || SystemdNotifier(variables) != nil)
+    }
+    let path: String = folder.hasPrefix("/") ? folder : "\(FileManager.default.currentDirectoryPath)/\(folder)"
+    return .init(dataDirectory: path, needsSudo: runsWithSudo)
+  }
+
+  private var runsWithSudo: Bool { geteuid() == 0 && variables["SUDO_USER"] != nil }
 }

@@ -1,4 +1,6 @@
 internal import Dispatch
+internal import JoinPrimitives
+internal import LocalSystem
 package import Logging
 internal import Synchronization
 
@@ -23,7 +25,7 @@ package final class ExitWatchdog: Sendable {
     self.failure.withLock { $0 = $0 ?? failure }
     DispatchQueue.global().asyncAfter(deadline: .now() + limit / .seconds(1)) { [self] in
       let failure = self.failure.withLock { $0 }
-      logger?.warning("file access timed out | the agent exits now; check the disk or network mount of data-dir")
+      logger?.warning("exiting", Explanation("file access timed out", remedy: "check the disk or mount of data-dir"))
       for problem in failure?.problems ?? [] { logger?.critical("\(problem)") }
       // Another thread writes the log.
       DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(logger == nil ? 0 : 1)) {

@@ -1,7 +1,5 @@
 package import AgentConfiguration
-internal import JoinDiscovery
 internal import JoinDrivers
-internal import JoinMembership
 internal import LocalSystem
 internal import PeerDiscovery
 package import PeerGossip

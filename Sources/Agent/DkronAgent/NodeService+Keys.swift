@@ -3,7 +3,6 @@ internal import GossipCore
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
-internal import PeerDiscovery
 internal import PeerGossip
 internal import Synchronization
 

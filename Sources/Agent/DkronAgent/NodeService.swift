@@ -1,6 +1,5 @@
 internal import AgentConfiguration
 internal import Glibc
-internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
@@ -187,7 +186,9 @@ extension NodeService: NodeObserver {
     state.withLock { $0.haveMembersChanged = true }
     switch event {
     case .available: state.withLock { $0.seen.membershipError = nil }
-    case .unavailable(let reason): state.withLock { $0.seen.membershipError = reason }
+    case .unavailable(let reason):
+      let explanation = runningNode?.agentDriver?.failure?.explanation ?? Explanation(reason)
+      state.withLock { $0.seen.membershipError = explanation }
     case .changed(let members): if !configuration.isSidecar, members.contains(where: \.isDkron) { warnOfDkron() }
     }
     recordStart(of: .membership)
@@ -196,10 +197,8 @@ extension NodeService: NodeObserver {
   private func warnOfDkron() {
     let isFirst = state.withLock { !exchange(&$0.hasWarnedOfDkron, with: true) }
     guard isFirst else { return }
-    logger.warning(
-      """
-      the cluster has Dkron members | this program runs no jobs; if it has replaced Dkron on this machine, start Dkron \
-      again
-      """)
+    let explanation = Explanation(
+      "this program runs no jobs", remedy: "if it has replaced Dkron here, start Dkron again")
+    logger.warning("the cluster has Dkron members", explanation)
   }
 }

@@ -1,5 +1,4 @@
 internal import AgentConfiguration
-internal import JoinDiscovery
 internal import LocalSystem
 internal import PeerGossip
 internal import RetryJoin

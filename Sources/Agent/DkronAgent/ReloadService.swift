@@ -43,7 +43,7 @@ struct ReloadService: Service {
     let response: ReloadResponse =
       if let systemd { await systemd.whileReloading(loadAndApply) } else { await loadAndApply() }
     try Task.checkCancellation()
-    log(response)
+    if response.isAccepted { log(response) }
     return response
   }
 
@@ -58,7 +58,10 @@ struct ReloadService: Service {
       try NodeAddresses.checkLoopback(new)
       return await apply(new)
     } catch {
-      if !Task.isCancelled { node.state.withLock { $0.seen.hasReloadFailed = true } }
+      if !Task.isCancelled {
+        node.state.withLock { $0.seen.hasReloadFailed = true }
+        for reason in error.reasons { logger.warning("cannot reload the configuration", reason.explanation) }
+      }
       var response = ReloadResponse(isAccepted: false, file: node.configuration.file)
       response.errors = error.problems
       return response
@@ -78,11 +81,6 @@ struct ReloadService: Service {
   }
 
   private func log(_ response: ReloadResponse) {
-    guard response.isAccepted else {
-      let remedy = "the current settings stay in use; correct the problem and run '\(ProgramName.current) reload'"
-      logger.warning("cannot reload the configuration: \(response.errors.joined(separator: "\n")) | \(remedy)")
-      return
-    }
     let file = response.file ?? "none"
     let changed = response.changed.isEmpty ? "none" : response.changed.joined(separator: ", ")
     logger.info("configuration reloaded", metadata: ["file": "\(file)", "changed": "\(changed)"])

@@ -1,4 +1,5 @@
 internal import AgentConfiguration
+internal import JoinDrivers
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
@@ -31,9 +32,8 @@ extension StatusListeners {
           try await serveSocketFile(claim)
         } catch  where !hasFailed {
           hasFailed = true
-          let name: String = ProgramName.current
-          let rest = "only '\(name) health', '\(name) members' and '\(name) join-status' work"
-          logger.warning("\(problem): \(error) | without it, \(rest)")
+          let remedy = "without it, only the commands health, members and join-status work"
+          logger.warning("running without the socket", Explanation("\(problem): \(error)", remedy: remedy))
           group.addTask { await serveAbstractSocket() }
         } catch {
           logger.debug("\(problem): \(error)")
@@ -61,7 +61,7 @@ extension StatusListeners {
         repeat {
           guard await pause(for: Self.socketCheckInterval) else { return }
         } while await BlockingExecutor.run({ socket.exists && claim.renew() })
-        logger.warning("socket removed | the agent creates it again in its data-dir")
+        logger.warning("socket removed, creating it again")
       }
       try await group.next()
       group.cancelAll()
@@ -86,9 +86,9 @@ extension StatusListeners {
     let showsMembers = configuration[Settings.httpAddress] != nil
     let address = StatusServer.Address.abstractSocket(name: name, showsMembers: showsMembers)
     if let error = await serve(at: address, onListening: { _ in recordStart(.commandSocket) }) {
-      let failure = error as? ListenFailure
+      let failure = error as? SocketFailure
       let remedy = failure?.isAddressInUse == true ? "give each agent its own data-dir" : ""
-      logger.warning("cannot create a socket for commands: \((failure?.reason ?? "\(error)").withRemedy(remedy))")
+      logger.warning("cannot create a socket for commands", Explanation(failure?.cause ?? "\(error)", remedy: remedy))
     }
   }
 }

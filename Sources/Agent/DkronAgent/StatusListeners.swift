@@ -1,4 +1,5 @@
 internal import AgentConfiguration
+internal import JoinDrivers
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
@@ -40,14 +41,10 @@ struct StatusListeners: Sendable {
   func serve(
     at address: StatusServer.Address, onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) async -> (any Error)? {
-    // A command completes the suggestions itself, because it knows how its user has named the agent.
-    let suggestions: SuggestedCommands =
-      if case .tcp = address { .init(ofAgentIn: configuration[Settings.dataDirectory]) } else { .unchanged }
     do {
       try await StatusServer(
         address: resolve(address), source: source, allowedNetworks: configuration[Settings.httpAllow],
-        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], suggestions: suggestions,
-        logger: logger,
+        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], logger: logger,
         reload: reload, onListening: onListening
       ).run()
       return nil
@@ -106,14 +103,15 @@ extension StatusListeners {
     guard setting.contains("{{") else { return try await serveHTTP(at: address) }
     // An error at the first address ends the agent. After a move, the agent logs the error and tries again.
     var next = try await serveHTTP(at: address, untilChangeOf: setting)
-    var loggedError: String?
+    var loggedAddress: StatusServer.Address?
     while let address = next {
       do {
         next = try await serveHTTP(at: address, untilChangeOf: setting)
-        loggedError = nil
+        loggedAddress = nil
       } catch let error as CommandFailure {
-        if error.message != loggedError { logger.warning("\(error.message) | the agent tries again every 5s") }
-        loggedError = error.message
+        if exchange(&loggedAddress, with: address) != address {
+          logger.warning("HTTP server not moved", error.reasons[0].explanation, ["next_attempt": "5s"])
+        }
         next = try await evaluateLater(setting) ?? address
       }
     }
@@ -148,14 +146,16 @@ extension StatusListeners {
     }
     guard let error else { return }
     if let other { return try await serveHTTP(at: other) }
-    let listening = error as? ListenFailure
+    let listening = error as? SocketFailure
+    let port: Int = if case .tcp(_, let port) = address { port } else { 0 }
     let message = Explanation(
-      "cannot start the HTTP server at \(address) (http-addr): \(listening?.reason ?? "\(error)")",
-      remedy: listening?.remedy ?? (error as? NameResolutionError)?.remedy ?? "")
+      "cannot start the HTTP server at \(address) (http-addr): \(listening?.cause ?? "\(error)")",
+      remedy: listening?.bindRemedy(for: Settings.httpAddress.key, port: port) ?? (error as? NameResolutionError)?
+        .remedy ?? "")
     guard configuration.origin(of: Settings.httpAddress.key) == .default else {
-      throw CommandFailure(.unavailable, message.description)
+      throw CommandFailure(.unavailable, message.cause, remedy: message.remedy)
     }
-    logger.warning("\(message) | the agent runs without the server")
+    logger.warning("running without the HTTP server", message)
     recordHTTPError(message)
   }
 

@@ -2,7 +2,6 @@ import ArgumentParser
 import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 
 /// Finds unknown subcommands and misspelled flags of settings. ArgumentParser's errors are less helpful: they do
 /// not suggest a subcommand, and name only the first flag.

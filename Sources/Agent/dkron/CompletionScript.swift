@@ -1,5 +1,5 @@
 import ArgumentParser
-import LocalSystem
+import JoinPrimitives
 
 /// The scripts of `dkron completion`: those of ArgumentParser, with the changes that cloud queries need.
 enum CompletionScript {

@@ -1,5 +1,5 @@
 import ArgumentParser
-import LocalSystem
+import JoinPrimitives
 
 /// The command `dkron` with its subcommands.
 ///

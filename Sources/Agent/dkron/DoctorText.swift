@@ -41,12 +41,9 @@ struct DoctorText {
   }
 
   private var entries: [String] {
-    // Leave out an entry that found nothing if a finding already reports that entry.
-    let stated = Set(report.diagnosis.findings.flatMap(\.shownDetails).joined().map(\.subject))
-    let lines: [String] = report.entries.filter {
-      !$0.isAddress && ($0.found > 0 || !stated.contains($0.entry.excerpt()))
-    }
-    .map { "entry \($0.entry): \($0.result)" }
+    let named: Set<String> = report.diagnosis.namedSubjects
+    let lines: [String] = report.entries.filter { !$0.isAddress && !named.contains($0.entry.excerpt()) }
+      .map { "entry \($0.entry): \($0.result)" }
     return Self.first(Self.listLimit, of: lines, "entries")
   }
 
@@ -116,9 +113,7 @@ struct DoctorText {
         : nil
     }
     let result = Self.paragraphs(["\(count)\(aside). Not checked: \(report.notChecked)\(next ?? "")."])
-    let isAdvised = diagnosis.findings.contains { $0.remedy?.contains(ProcessUser.commandRemedy) == true }
-    let sudo = isAdvised ? "" : "; \(ProcessUser.commandRemedy)"
-    let denial = "This user may not ask the running agent\(sudo)."
+    let denial = "This user may not ask the running agent; \(ProcessUser.commandRemedy)."
     return findings + palette.paint(count, as: diagnosis.severity) + result.dropFirst(count.count)
       + (report.isAgentDenied == true ? palette.paint(denial, as: .pending) + "\n" : "")
   }

@@ -15,11 +15,10 @@ struct FindingText {
   var width: Int?
 
   func text(of diagnosis: Diagnosis) -> String {
-    var printed = PrintedAdvice()
     var lines: [String] = []
     for severity in Finding.Severity.allCases {
       let findings = diagnosis.findings.filter { $0.severity == severity }
-      for finding in findings.prefix(Self.limit).map({ printed.withoutRepeats($0) }) {
+      for finding in findings.prefix(Self.limit) {
         lines.append(head(of: finding))
         lines += finding.detailLines.map { "  - " + $0.shown(in: width) }
         lines += (finding.overrides ?? []).map { "  - " + $0.shown(in: width) }
@@ -41,37 +40,6 @@ struct FindingText {
   }
 }
 
-/// Remembers the causes and remedies that were already printed, so that later findings do not repeat them.
-private struct PrintedAdvice {
-  /// For each remedy, the first detail that was printed with that remedy.
-  private var details: [String?: Finding.Detail] = [:]
-  /// The printed remedies that belong to a finding as a whole, rather than to one of its details.
-  private var remedies: Set<String> = []
-
-  /// Returns a copy of the finding in which advice that was already printed is replaced by a reference such as "as
-  /// above".
-  mutating func withoutRepeats(_ finding: Finding) -> Finding {
-    var shown = finding
-    shown.details = finding.details.map(shortened)
-    if let remedy = finding.remedy, !remedies.insert(remedy).inserted { shown.remedy = "as above" }
-    for group in finding.shownDetails where group[0].remedy != nil && details[group[0].remedy] == nil {
-      details[group[0].remedy] = group[0]
-    }
-    return shown
-  }
-
-  private func shortened(_ detail: Finding.Detail) -> Finding.Detail {
-    guard let earlier = details[detail.remedy] else { return detail }
-    // The cause of a failed entry may end with the cause of one of its seeds. If so, only that ending is replaced by a
-    // reference.
-    guard detail.cause.hasSuffix(earlier.cause) else {
-      return Finding.Detail(detail.subject, cause: detail.cause, remedy: "do as for \(earlier.subject)")
-    }
-    return Finding.Detail(
-      detail.subject, cause: detail.cause.dropLast(earlier.cause.count) + "see \(earlier.subject) above")
-  }
-}
-
 extension String {
   /// Returns this line without control characters, which may come from the network, and wrapped to `width` columns.
   func shown(in width: Int?) -> String { UntrustedText.excerpt(self, limit: 4000).wrapped(to: width, indent: "    ") }
@@ -86,10 +54,7 @@ extension String {
     var units: [String] = []
     while let word = words.first {
       let end = word.hasPrefix("'") ? words.prefix(Self.commandLimit).firstIndex { $0.dropFirst().contains("'") } : nil
-      let isOurs: Bool = word.hasPrefix("'dkron") || word == "'sudo"
-      let command = end.map { words[...$0] }.flatMap {
-        isOurs || $0.joined(separator: " ").displayWidth <= room ? $0 : nil
-      }
+      let command = end.map { words[...$0] }
       units.append(command?.joined(separator: " ") ?? String(word))
       words.removeFirst(command?.count ?? 1)
     }

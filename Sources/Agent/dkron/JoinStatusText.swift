@@ -1,7 +1,6 @@
 import DkronAgent
 import JoinMembership
 import JoinPrimitives
-import LocalSystem
 
 /// The output of `dkron join-status`.
 struct JoinStatusText {
@@ -9,7 +8,6 @@ struct JoinStatusText {
   var palette: Palette = .plain
   /// The number of columns; nil if lines are not wrapped, as for a pipe.
   var width: Int?
-  var suggestions: SuggestedCommands = .unchanged
 
   var text: String {
     let diagnosis = status.diagnosis
@@ -22,8 +20,9 @@ struct JoinStatusText {
     }
     if let seeds = status.seedLine { lines.append("  " + seeds.shown(in: width)) }
     lines += status.votes.map { $0.summary.shown(in: width) }
-    let next = status.isOutside && diagnosis.severity != nil ? "'\(ProgramName.current) doctor' tests all seeds.\n" : ""
+    let next =
+      status.isOutside && diagnosis.severity != nil ? "\(SuggestedCommand.text("doctor")) tests all seeds.\n" : ""
     return lines.map { $0 + "\n" }.joined() + FindingText(palette: palette, width: width).text(of: diagnosis)
-      + suggestions.completing(next)
+      + next
   }
 }

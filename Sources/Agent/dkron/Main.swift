@@ -3,6 +3,7 @@ import ArgumentParser
 import CGlibc
 import DkronAgent
 import Glibc
+import JoinPrimitives
 import LocalSystem
 import Logging
 

@@ -1,6 +1,6 @@
 import DkronAgent
 import JoinMembership
-import LocalSystem
+import JoinPrimitives
 
 /// Runs `dkron members --watch`: prints the members, and then each change.
 struct MemberFollower {
@@ -48,7 +48,8 @@ struct MemberFollower {
     if requiringCluster || isAlone {
       let after: JoinStatus = try await readStatus()
       if before?.isOutside == true || after.isOutside {
-        throw waiting(until: "this node has joined its cluster", "'\(ProgramName.current) join-status' shows the cause")
+        throw waiting(
+          until: "this node has joined its cluster", "\(SuggestedCommand.text("join-status")) shows the cause")
       }
       // A seed is ready as soon as it has restarted, but knows its members only when they return.
       if isAlone, after.formerPeers ?? 0 > 0 {
@@ -63,7 +64,7 @@ struct MemberFollower {
   }
 
   private func waiting(until event: String, _ remedy: String) -> CommandFailure {
-    CommandFailure(.notJoined, "waiting until \(event)", remedy: agent.suggestions.completing(remedy))
+    CommandFailure(.notJoined, "waiting until \(event)", remedy: remedy)
   }
 
   private func print(_ listing: MemberListing, since former: MemberListing?, in table: TextTable) {

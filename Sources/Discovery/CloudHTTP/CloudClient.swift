@@ -170,18 +170,15 @@ public struct CloudClient: Sendable {
       let errorResponse = ErrorResponse(
         status: response.status, headers: response.headers, body: body, url: request.shownURL,
         receivedAt: context.wallClock.now)
-      var classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
-      if let proxy = response.proxy {
-        let doubt = "the answer may also be that of the proxy \(proxy.address)"
-        classification.remedy = classification.remedy.isEmpty ? doubt : "\(classification.remedy); \(doubt)"
-      }
+      let classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
       var error = DiscoveryError(classification, for: errorResponse, in: provider)
+      if let proxy = response.proxy { error.notes = ["the answer may also be that of the proxy \(proxy.address)"] }
       // Some servers answer a wrong password with status 403.
       let refusesLogin = error.refusesCredentials || error.code == .denied && [400, 401, 403].contains(response.status)
       error.mayLockAccount = request.hasPassword && refusesLogin
       return .failure(error, isTransient: classification.isTransient && !error.mayLockAccount)
     } catch var error as DiscoveryError {
-      error.message = "\(request.shownURL): \(error.message)"
+      error.cause = "\(request.shownURL): \(error.cause)"
       // Some services report throttling and temporary failures with a successful status.
       return .failure(error, isTransient: error.code == .throttled || error.code == .serverFault)
     } catch let error as HTTPTransportError {

@@ -9,8 +9,9 @@ package struct CredentialChain<Credential: Sendable>: Sendable {
   package enum Result: Sendable {
     /// Valid credentials. `origin` describes where they come from, in results and errors.
     case found(Credential, origin: String)
-    /// No credentials. `reason` explains why, for example `AWS_ACCESS_KEY_ID is not set`.
-    case absent(reason: String)
+    /// No credentials. `reason` explains why, for example `AWS_ACCESS_KEY_ID is not set`. A source that exists here,
+    /// but cannot be used, has its own `remedy`. If no later source has credentials, it is the cause of the error.
+    case absent(reason: String, remedy: String = "")
   }
 
   /// A source of credentials.
@@ -52,23 +53,23 @@ package struct CredentialChain<Credential: Sendable>: Sendable {
   package func resolve(
     in context: DiscoveryContext
   ) async throws(DiscoveryError) -> (credential: Credential, origin: String) {
-    var reasons: [String] = []
+    var absences: [String] = []
+    var obstacle: DiscoveryError?
     for source in sources {
       do {
         switch try await source.load(context.forOtherHosts) {
         case .found(let credential, let origin): return (credential, origin)
-        case .absent(let reason): reasons.append("\(source.name): \(reason)")
+        case .absent(let reason, let remedy) where obstacle == nil && !remedy.isEmpty:
+          obstacle = DiscoveryError(.noCredentials, in: provider, "cannot find credentials: \(reason)", remedy: remedy)
+        case .absent(let reason, _): absences.append("none in \(source.name): \(reason)")
         }
       } catch {
         var error = error
-        let earlier = reasons.isEmpty ? "" : " (no credentials in \(reasons.joined(separator: "; ")))"
-        error.message = "cannot use credentials from \(source.name): \(error.message)\(earlier)"
-        throw error
+        error.cause = "cannot use credentials from \(source.name): \(error.cause)"
+        throw error.noting(absences)
       }
     }
-    // The remedy comes before the reasons, which can be long.
-    throw DiscoveryError(
-      .noCredentials, in: provider, "cannot find credentials",
-      remedy: "\(remedy) (no credentials in \(reasons.joined(separator: "; ")))")
+    let error = obstacle ?? DiscoveryError(.noCredentials, in: provider, "cannot find credentials", remedy: remedy)
+    throw error.noting(absences)
   }
 }

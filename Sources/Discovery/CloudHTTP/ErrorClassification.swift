@@ -39,11 +39,8 @@ public struct ErrorClassification: Sendable, Equatable {
   package static let throttlingRemedy = retryRemedy("check which other clients use up the rate limit")
   fileprivate static let interruptionRemedy = retryRemedy("check the service, and any proxy, service mesh or firewall")
 
-  /// Returns the remedy for a failure that usually ends by itself. It also appears under a problem that has lasted for
-  /// minutes, so it always names an action.
-  package static func retryRemedy(_ action: String) -> String {
-    "a running node tries again; if this persists, \(action)"
-  }
+  /// Returns the remedy for a failure that usually ends by itself.
+  package static func retryRemedy(_ action: String) -> String { "if this persists, \(action)" }
 }
 
 extension ErrorClassification {
@@ -158,10 +155,9 @@ extension HTTPTransportError.Cause {
   fileprivate func remedy(hasTLSOptions: Bool) -> String? {
     switch self {
     case .untrustedIssuer:
-      (hasTLSOptions
+      hasTLSOptions
         ? "set cacert= to a file with the certificate of the issuer"
-        : "add the certificate of the issuer to the file in SSL_CERT_FILE")
-        + "; if that is an intermediate one, the server can also send it"
+        : "add the certificate of the issuer to the file in SSL_CERT_FILE"
     case .expired: "renew the certificate of the server, or set the clock of this machine"
     case .expiredIssuer:
       "replace the certificate of that issuer, on the server or among the trusted ones, or set the clock of this machine"

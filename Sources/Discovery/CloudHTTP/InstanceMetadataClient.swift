@@ -103,9 +103,7 @@ package struct InstanceMetadataClient: Sendable {
   package func role(at path: String) async throws(DiscoveryError) -> String? {
     guard let role = try await text(at: path)?.split(whereSeparator: \.isNewline).first else { return nil }
     guard role.wholeMatch(of: /[A-Za-z0-9_.+=,@-]{1,64}/) != nil, role != ".", role != ".." else {
-      throw failure(
-        .badResponse, "\(service.name) returned an invalid role name",
-        remedy: "check whether a proxy or another program answers instead of it")
+      throw DiscoveryError(unexpectedResponse: "\(service.name) returned an invalid role name", in: provider)
     }
     return String(role)
   }
@@ -128,13 +126,12 @@ package struct InstanceMetadataClient: Sendable {
       let status = error.response?.status
       if status == 404 { return nil }
       if let tokenError = access.tokenError, status == 401 || status == 403 {
-        throw failure(
-          .timedOut, "\(service.name) requires a token, but the request for one failed (\(tokenError))",
-          remedy: service.tokenTimeoutRemedy)
+        let cause = "\(service.name) requires a token, but the request for one failed"
+        throw failure(.timedOut, cause, remedy: service.tokenTimeoutRemedy).noting([tokenError])
       }
       if status == nil, !Task.isCancelled {
-        throw failure(
-          .unreachable, "\(service.name) does not answer (\(error.message))", remedy: service.unreachableRemedy)
+        throw failure(.unreachable, "\(service.name) does not answer", remedy: service.unreachableRemedy)
+          .noting([error.message])
       }
       throw error
     }
@@ -161,14 +158,12 @@ package struct InstanceMetadataClient: Sendable {
         return (try accessWithoutToken(at: url, tokenError: nil), now + Self.tokenSupportCheckInterval)
       case nil where !Task.isCancelled:
         // This expires at once, so that the next request asks for a token again.
-        return (try accessWithoutToken(at: url, tokenError: error.message), now)
+        return (try accessWithoutToken(at: url, tokenError: error), now)
       default: throw error
       }
     }
     guard !token.isEmpty, token.utf8.allSatisfy(\.isVisibleASCII) else {
-      throw failure(
-        .badResponse, "\(service.name) returned an invalid token",
-        remedy: "check whether a proxy or another program answers instead of it")
+      throw DiscoveryError(unexpectedResponse: "\(service.name) returned an invalid token", in: provider)
     }
     return (Access(url: url, token: Secret(token)), now + Double(Self.tokenLifetime))
   }
@@ -196,13 +191,14 @@ package struct InstanceMetadataClient: Sendable {
     }
   }
 
-  private func accessWithoutToken(at url: String, tokenError: String?) throws(DiscoveryError) -> Access {
-    guard let variable = service.tokenRequiredBy else { return Access(url: url, tokenError: tokenError) }
-    let cause = tokenError ?? "it is turned off, or does not support tokens"
-    throw failure(
-      tokenError == nil ? .badResponse : .unreachable,
-      "\(variable) requires a token, but \(service.name) returned none (\(cause))",
-      remedy: tokenError == nil ? "turn it on, or unset \(variable)" : service.unreachableRemedy)
+  private func accessWithoutToken(at url: String, tokenError: DiscoveryError?) throws(DiscoveryError) -> Access {
+    guard let variable = service.tokenRequiredBy else { return Access(url: url, tokenError: tokenError?.message) }
+    let cause = "\(variable) requires a token, but \(service.name) returned none"
+    guard let tokenError else { throw failure(.badResponse, cause, remedy: "turn it on, or unset \(variable)") }
+    // The hop limit drops only the response, so the service accepts the connection.
+    let remedy = tokenError.isBeforeConnection ? service.unreachableRemedy : service.tokenTimeoutRemedy
+    throw failure(tokenError.isBeforeConnection ? .unreachable : .timedOut, cause, remedy: remedy)
+      .noting([tokenError.message])
   }
 
   private func failure(_ code: DiscoveryError.Code, _ message: String, remedy: String) -> DiscoveryError {

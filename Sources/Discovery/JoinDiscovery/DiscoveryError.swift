@@ -40,7 +40,11 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   /// provider.
   public let provider: String
   /// The failure and its cause, without secrets.
-  public package(set) var message: String
+  public var message: String { notes.isEmpty ? cause : "\(cause) (\(notes.joined(separator: "; ")))" }
+  /// The failure in a few words. The log and `join-status` show it in place of `message`.
+  package var cause: String
+  /// The rest of the account, such as each source of credentials that was tried.
+  package var notes: [String] = []
   /// The remedy for the operator; empty if the evidence points to none.
   public package(set) var remedy: String
   /// How long to wait before the next request; nil if the service did not say.
@@ -48,6 +52,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   /// The error response of the service; nil if it sent none. Only the provider can read it: it may contain secrets, so
   /// the lookup removes it from the error.
   package var response: ErrorResponse?
+  /// The status of `response`, which the lookup keeps.
+  package var status: Int?
   /// Whether the service refused the credentials themselves. A retry with new ones may succeed.
   package var refusesCredentials = false
   /// Whether a service or proxy has refused a password, so that more attempts could lock an account. The code can be
@@ -57,6 +63,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var followsLogin: Bool = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
+  /// Whether a metadata service has shown that this machine is not in the provider's cloud.
+  package var isOutsideCloud: Bool = false
   /// Whether no connection to the service was established, so that it has got nothing.
   package var isBeforeConnection: Bool = false
   /// The value that a header cannot carry. The lookup names the option or variable that it comes from, and removes it.
@@ -75,7 +83,7 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   ) {
     self.code = code
     self.provider = provider
-    self.message = message
+    cause = message
     self.remedy = remedy
     self.retryAfter = retryAfter
   }
@@ -93,6 +101,23 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var summary: String { explanation.description }
 
   package var explanation: Explanation { Explanation(message, remedy: remedy) }
+
+  /// The cause and the remedy, without the notes.
+  package var briefExplanation: Explanation { Explanation(cause, remedy: remedy) }
+
+  /// Returns this error with further notes.
+  package func noting(_ notes: [String]) -> DiscoveryError {
+    var error = self
+    error.notes += notes
+    return error
+  }
+
+  /// Returns whether an error repeats an earlier one. The words of an error response do not count, because they may
+  /// contain the ID of the request.
+  package func repeats(_ earlier: DiscoveryError) -> Bool {
+    guard code == earlier.code, status == earlier.status else { return false }
+    return status == nil ? briefExplanation == earlier.briefExplanation : remedy == earlier.remedy
+  }
 }
 
 extension DiscoveryError {
@@ -100,11 +125,18 @@ extension DiscoveryError {
   package init(_ error: NameResolutionError, in source: String) {
     let code: Code =
       switch error.reason {
-      case .notFound, .busy, .failed: .unreachable
       case .timedOut: .timedOut
       case .cancelled: .cancelled
+      default: .unreachable
       }
     self.init(code, in: source, error.description, remedy: error.remedy)
     isMissingName = error.reason == .notFound
+  }
+
+  /// Creates the error of an entry that is a host name. Its cause does not repeat that name.
+  init(ofHostEntry error: NameResolutionError) {
+    self.init(error, in: "dns")
+    cause = error.cause
+    if isMissingName { notes = ["SRV records were not looked up: provider=dns type=srv reads those"] }
   }
 }

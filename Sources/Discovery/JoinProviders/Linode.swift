@@ -14,10 +14,14 @@ enum Linode: DiscoveryProvider {
     rules: [TLSSettings.rule],
     example: "provider=linode region=us-east tag_name=dkron api_token=@env:LINODE_TOKEN",
     rowNoun: "Linode"
-  ).whenEmpty {
-    .machines(withPlainTags: $0, "check the spelling and case of the tag, and the region; a Linode's label is no tag")
-      .ifSkipped(SkipReason.otherRegion, outside: region.spec)
-      .ifSkipped(outsideVPCs, "attach the members to a VPC and reboot them, or choose another addr_type")
+  ).whenEmpty { options in
+    let vpcRemedy = options[vpc] == true ? "attach the members to a VPC" : "vpc=true reads addresses in VPCs too"
+    return .machines(
+      withPlainTags: options, "check the spelling and case of the tag, and the region; a Linode's label is no tag"
+    )
+    .ifSkipped(SkipReason.otherRegion, outside: region.spec)
+    .ifSkipped(outsideVPCs, "attach the members to a VPC and reboot them, or choose another addr_type")
+    .ifSkipped(AddressType.privateV4.skipReason, "\(vpcRemedy); addresses in VLANs are never read")
   }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example us-east. Default: all.")
@@ -72,11 +76,6 @@ enum Linode: DiscoveryProvider {
           name: linode.label,
           privateAddresses: IPAddress.all(in: vpcAddresses[linode.id]) + addresses.filter(\.isPrivate),
           publicAddresses: addresses.filter(\.isPublic))
-      }
-      if page.skipped[AddressType.privateV4.skipReason] != nil, !options.isPresent(vpc), !usesOnlyVPCs {
-        options.defaults.add(
-          UsedDefault(vpc.spec, "addresses in VPCs are not read", explains: [.noOtherNode, .noAnswer]), but: "vpc=true",
-          gives: "them")
       }
       try await report(page)
     }

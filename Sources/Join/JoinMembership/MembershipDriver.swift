@@ -100,7 +100,7 @@ public enum MembershipEvent: Sendable, Equatable {
 }
 
 /// An error of a membership layer.
-public struct MembershipError: Error, Sendable, CustomStringConvertible {
+public struct MembershipError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The kind of an error.
   public struct Code: Sendable, Hashable {
     private let text: String
@@ -135,5 +135,7 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   }
 
   /// Message and remedy in one line.
-  public var description: String { message.withRemedy(remedy) }
+  public var description: String { explanation.description }
+
+  package var explanation: Explanation { Explanation(message, remedy: remedy) }
 }

@@ -25,25 +25,68 @@ public struct SeedOutcome: Sendable, Hashable {
 
   /// The seed, with the port that was dialed.
   public let seed: Seed
+  /// The result with the code and the facts of a failure.
+  package let dialResult: DialResult
+
   /// The result.
-  public let result: Result
+  public var result: Result {
+    switch dialResult {
+    case .joined(let name): .joined(name: name)
+    case .thisNode: .thisNode
+    case .notNeeded: .notNeeded
+    case .refused: .refused
+    case .timedOut: .timedOut
+    case .otherCluster(let fault): .otherCluster(reason: fault.explanation.description)
+    case .failed(let fault): .failed(reason: fault.explanation.description)
+    }
+  }
 
   /// Creates an outcome.
   public init(seed: Seed, result: Result) {
     self.seed = seed
-    self.result = result
+    dialResult =
+      switch result {
+      case .joined(let name): .joined(name: name)
+      case .thisNode: .thisNode
+      case .notNeeded: .notNeeded
+      case .refused: .refused
+      case .timedOut: .timedOut
+      case .otherCluster(let reason): .otherCluster(.otherCluster(reason))
+      case .failed(let reason): .failed(.general(reason))
+      }
   }
+
+  package init(_ seed: Seed, _ result: DialResult) {
+    self.seed = seed
+    dialResult = result
+  }
+
+  /// Returns whether the seeds and the results of two outcomes are equal.
+  public static func == (left: Self, right: Self) -> Bool { left.seed == right.seed && left.result == right.result }
+
+  /// Hashes the seed.
+  public func hash(into hasher: inout Hasher) { hasher.combine(seed) }
 }
 
-extension SeedOutcome.Result {
-  /// The `reason` of a `failed` result for the error `EHOSTUNREACH`, which has no case of its own. A connection that
-  /// firewalld rejects fails with this error.
-  package static let noRouteReason: String = "no route to the host"
-  /// The beginning of the `reason` for the error `ENETUNREACH`, as for an IPv6 address on a machine without IPv6.
-  package static let noNetworkReason: String = "the network is unreachable"
+/// The result of dialing a seed. Unlike in `SeedOutcome.Result`, a failure is a value, and not a text.
+package enum DialResult: Sendable, Hashable {
+  case joined(name: String?)
+  case thisNode
+  case notNeeded
+  case refused
+  case timedOut
+  case otherCluster(SeedFault)
+  case failed(SeedFault)
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
 
-  /// The cause and the remedy of a failure; empty for other results.
-  package var explanation: Explanation { SeedFault(self)?.explanation ?? Explanation("") }
+  /// What is wrong with the seed; nil if the dial has not failed.
+  package var fault: SeedFault? {
+    switch self {
+    case .joined, .notNeeded, .thisNode: nil
+    case .refused: .refused
+    case .timedOut: .timedOut
+    case .otherCluster(let fault), .failed(let fault): fault
+    }
+  }
 }

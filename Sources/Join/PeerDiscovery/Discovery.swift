@@ -106,7 +106,7 @@ public struct Discovery: Sendable {
       if result.error != nil {
         logger.warning("lookup failed", metadata: metadata)
       } else if result.seeds.isEmpty {
-        logger.info("lookup found nothing", metadata: metadata)
+        logger.warning("lookup found nothing", metadata: metadata)
       }
     }
     return seeds

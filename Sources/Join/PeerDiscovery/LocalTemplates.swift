@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 import LocalSystem
 
 /// Evaluates the address templates in entries with the interfaces of this machine.
@@ -19,8 +20,7 @@ package enum LocalTemplates {
     do {
       interfaces = try NetworkInterface.list()
     } catch {
-      let remedy = error.description.hasSuffix(Shortage.descriptors.cause) ? Shortage.descriptors.remedy : ""
-      throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: remedy)
+      throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: error.shortage?.remedy ?? "")
     }
     do throws(TemplateError) {
       let hosts = try AddressTemplate.evaluateEndpoint(template, interfaces: interfaces)

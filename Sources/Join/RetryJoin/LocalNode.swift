@@ -29,7 +29,7 @@ package struct LocalNode: Sendable, Equatable {
 }
 
 /// An entry that may be missing a port. Its seeds had no port, and were dialed at this node's own port without success.
-struct AssumedPort: Sendable, Equatable {
+package struct AssumedPort: Sendable, Equatable {
   private let entry: LoopEntry
   private let port: UInt16
   private let usualPort: UInt16
@@ -44,13 +44,17 @@ struct AssumedPort: Sendable, Equatable {
     self.usualPort = usualPort
   }
 
-  /// A message that explains which port was dialed, and how to set a different port.
+  /// How to set a different port, and which port was dialed.
   var hint: String {
-    let host = entry.kind.host?.host
-    let example = host.map { "add it, as in \(HostPort(host: $0, port: usualPort)), or " } ?? ""
-    return """
-      \(host == nil ? "an entry" : entry.label) names no port, so port \(port) of this node's own bind-addr was dialed; \
-      if members listen at another port, \(example)set join-port
-      """
+    let example = entry.kind.host.map { "add the port, as in \(HostPort(host: $0.host, port: usualPort)), or " } ?? ""
+    return "\(example)set join-port: an entry without a port gets this node's own, \(port)"
+  }
+}
+
+extension SeedFault {
+  /// Returns the remedy for this fault. A wrong port is the likeliest cause if the port was only assumed.
+  func hint(with assumedPort: AssumedPort?) -> String {
+    guard let assumedPort, self == .refused || self == .timedOut else { return explanation.remedy }
+    return assumedPort.hint
   }
 }

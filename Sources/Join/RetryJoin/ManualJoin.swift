@@ -52,14 +52,14 @@ actor ManualJoin {
   }
 
   private func add(_ page: SeedPage, from index: Int) {
-    guard case .running(let found) = entries[index].lookup else { return }
-    entries[index].lookup = .running(found: found + page.seeds.count)
+    guard entries[index].report == nil else { return }
+    entries[index].found += page.seeds.count
     for seed in page.seeds { queue.add(seed, from: .entry(index)) }
     dialSeeds()
   }
 
   private func finishLookup(of index: Int, with report: EntryReport) {
-    entries[index].lookup = .answered(report)
+    entries[index].report = report
     answerCount += 1
     dialSeeds()
   }
@@ -68,7 +68,7 @@ actor ManualJoin {
     defer { dialSeeds() }
     if queue.requeueIfNeeded(outcome) { return }
     let origins = queue.finish(outcome)
-    guard case .joined(let name) = outcome.result else { return }
+    guard case .joined(let name) = outcome.dialResult else { return }
     for case .entry(let index) in origins {
       if entries[index].peers.isEmpty { entries[index].elapsed = stopwatch.elapsed }
       entries[index].peers.append(AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint))
@@ -87,8 +87,10 @@ actor ManualJoin {
 /// The outcome of one entry of a manual join.
 package struct EntryOutcome: Sendable, Equatable {
   fileprivate let source: LoopEntry
-  /// The result of the lookup.
-  fileprivate(set) var lookup = AttemptReport.EntryResult.running(found: 0)
+  /// The result of the lookup; nil if it did not end in time.
+  fileprivate(set) var report: EntryReport?
+  /// The number of seeds that were found.
+  package fileprivate(set) var found: Int = 0
   /// The members that were joined.
   package fileprivate(set) var peers: [AttemptReport.Peer] = []
   /// The results of the seeds.
@@ -100,29 +102,14 @@ package struct EntryOutcome: Sendable, Equatable {
   /// The text of the entry, without secrets.
   package var entry: String { source.label }
 
-  /// The number of seeds that were found.
-  package var found: Int {
-    switch lookup {
-    case .answered(let report): report.found
-    case .running(let found): found
-    case .held: 0
-    }
-  }
-
   /// Whether the lookup has failed, or did not end in time.
-  package var hasFailedLookup: Bool {
-    guard case .answered(let report) = lookup else { return true }
-    return report.error != nil
-  }
+  package var hasFailedLookup: Bool { report == nil || report?.error != nil }
 
   /// The outcome in one line.
   package var summary: String {
-    var parts = [
-      peers.isEmpty ? "join failed" : "joined \(AttemptLine.list(peers)) in \(AttemptLine.format(elapsed))"
-    ]
-    parts += AttemptLine.shownEntries(in: [.init(source, lookup)]).map { AttemptLine.describe($0.result) }
-    let seeds = AttemptLine.describe(seeds)
-    if !seeds.isEmpty { parts.append("seeds: \(seeds)") }
+    var parts = [peers.isEmpty ? "join failed" : "joined \(peers.text) in \(elapsed.text)"]
+    if source.kind.address == nil { parts.append(report?.summary ?? "the lookup has not ended") }
+    if seeds != SeedCounts() { parts.append("seeds: \(seeds.text())") }
     if peers.isEmpty, let assumedPort { parts.append("hint: \(assumedPort.hint)") }
     return parts.joined(separator: " | ")
   }

@@ -27,9 +27,7 @@ extension MembershipDriver {
       if !(error is CancellationError) { logger.warning("cannot leave the cluster: \(error)") }
       return true
     }
-    logger.warning(
-      "leave timed out | other members may list this node as failed",
-      metadata: ["timeout": "\(GoDuration.format(limit))"])
+    logger.warning("leave timed out", metadata: ["timeout": "\(GoDuration.format(limit))"])
     return false
   }
 }

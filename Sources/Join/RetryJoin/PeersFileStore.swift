@@ -26,9 +26,8 @@ final class PeersFileStore: Sendable {
   let file: PeersFile
   private let state: Mutex<State> = Mutex(State())
   private let logger: Logger
-  /// The last log message about reading the file. Repeats of the message are logged at debug level until the file is
-  /// written.
-  private let lastMessage = Mutex("")
+  /// The fields of the last log line about reading the file. The line is not repeated until the file is written.
+  private let lastLogged: Mutex<Logger.Metadata> = Mutex([:])
   private let saves: (stream: AsyncStream<Save>, continuation: AsyncStream<Save>.Continuation) =
     AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
@@ -90,16 +89,16 @@ final class PeersFileStore: Sendable {
     if let reason = content.objection {
       logIgnored(reason)
     } else if !content.seeds.isEmpty {
-      log("dialing saved peers file=\(shownPath) count=\(content.seeds.count) | the entries have brought no member")
+      log("dialing saved peers", ["count": "\(content.seeds.count)"])
     }
     return content
   }
 
-  private func logIgnored(_ reason: String) { log("saved peers ignored file=\(shownPath) | \(reason)") }
+  private func logIgnored(_ reason: String) { log("saved peers ignored", ["cause": "\(reason)"]) }
 
-  private func log(_ message: String) {
-    let isNew = lastMessage.withLock { exchange(&$0, with: message) != message }
-    logger.log(level: isNew ? .info : .debug, "\(message)")
+  private func log(_ event: Logger.Message, _ fields: Logger.Metadata) {
+    guard lastLogged.withLock({ exchange(&$0, with: fields) }) != fields else { return }
+    logger.info(event, metadata: fields.merging(["file": "\(shownPath)"]) { $1 })
   }
 
   /// Queues `memory` for `run` to write. `time` is the current time in seconds, on the same scale as the times in
@@ -124,7 +123,7 @@ final class PeersFileStore: Sendable {
   }
 
   private func noteWrite() {
-    lastMessage.withLock { $0 = "" }
+    lastLogged.withLock { $0 = [:] }
     let former: String? = state.withLock { state in
       state.writeFailure = nil
       state.isReadable = true

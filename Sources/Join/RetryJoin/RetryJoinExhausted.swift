@@ -1,4 +1,6 @@
-import LocalSystem
+import JoinDiscovery
+import JoinMembership
+import JoinPrimitives
 
 /// The error that is thrown when a node reaches its limit on attempts or time before its first join.
 public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConvertible {
@@ -8,8 +10,6 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
     public let entry: String
     /// A description of the result of the entry's last lookup.
     public let reason: String
-    /// Whether the entry is a host, a DNS query, or something else.
-    package let kind: LoopEntry.Kind
   }
 
   /// The number of failed attempts.
@@ -23,35 +23,31 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
 
   /// Whether only one attempt was allowed, as for the option `join`.
   let isOneShot: Bool
-  /// The remedies for seed results that do not include their own remedy, such as `refused`.
-  var seedRemedies: [String] = []
+  /// The first failure of a lookup, or else of a seed.
+  private let firstCause: String?
+
+  init(attempts: Int, elapsed: Duration, entries: [RetryJoinStatus.Entry], seeds: SeedCounts, isOneShot: Bool) {
+    self.attempts = attempts
+    self.elapsed = elapsed
+    self.seeds = seeds.text()
+    self.isOneShot = isOneShot
+    reasons = entries.map { Reason(entry: $0.entry, reason: $0.lookupResult) }
+    let lookups = entries.compactMap { entry in
+      (entry.failure?.cause ?? entry.answer?.emptiness?.cause).map { "\(entry.entry.excerpt(limit: 70)): \($0)" }
+    }
+    firstCause = lookups.first ?? seeds.failures.first.map { "\($1.named[0]): \($0.explanation.cause)" }
+  }
 
   /// What an operator can do about the error.
   public var remedy: String {
-    let next =
-      isOneShot
-      ? "correct the cause; then run '\(ProgramName.current) join', or use retry-join instead of join"
-      : "correct the cause, or raise or remove retry-max and retry-deadline"
-    return (seedRemedies + [next]).joined(separator: "; ")
+    "correct the cause, or " + (isOneShot ? "use retry-join instead of join" : "raise retry-max or retry-deadline")
   }
 
-  /// The error in one line.
+  /// How long the node has tried.
+  var limit: String { "\(attempts) failed \(attempts == 1 ? "attempt" : "attempts") in \(elapsed.text)" }
+
+  /// The error in one line, with the first of its causes.
   public var description: String {
-    let tries = attempts == 1 ? "1 failed attempt" : "\(attempts) failed attempts"
-    var parts = ["gave up after \(tries) in \(AttemptLine.format(elapsed))"]
-    // Leave out the entries that are IP addresses, because the results of the seeds already cover them.
-    let shown = reasons.filter { seeds.isEmpty || $0.kind.address == nil }
-    parts += shown.prefix(AttemptLine.longestList).map { "\($0.entry): \($0.reason)" }
-    if shown.count > AttemptLine.longestList {
-      parts.append("\(shown.count - AttemptLine.longestList) more entries")
-    }
-    if !seeds.isEmpty { parts.append("seeds: \(seeds)") }
-    return parts.joined(separator: " | ") + " | \(remedy)"
-  }
-}
-
-extension RetryJoinExhausted.Reason {
-  init(_ entry: AttemptReport.Entry) {
-    self.init(entry: entry.entry.label, reason: AttemptLine.describe(entry.result), kind: entry.entry.kind)
+    "gave up after \(limit)\(firstCause.map { ": \($0.excerpt(limit: 240))" } ?? "")".withRemedy(remedy)
   }
 }

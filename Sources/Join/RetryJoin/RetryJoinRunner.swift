@@ -151,6 +151,7 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
         case .reload(let entries, let configuration):
           cancelTasks()
           self.entries = entries
+          log.failures.forget()
           handle(.reloaded(entries.sources.map(\.entry), configuration))
         case .event(let event): handle(event)
         }
@@ -174,6 +175,9 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
       (machine.handle(event, now: clock.now), machine.isDialing, machine.nextTimer)
     }
     log.debug(event) { entries.sources[$0].entry.label }
+    if case .lookupFinished(let index, let report) = event {
+      log.failures.write(report, of: entries.sources[index].entry)
+    }
     if !isDialing {
       runningJoin?.task.cancel()
       runningJoin = nil
@@ -202,9 +206,11 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
     case .report(let report):
       log.write(report, afterTrying: machine.withLock { $0.loop.startedAt.duration(to: $0.search.startedAt) })
       observer?.attemptDidEnd()
+    case .reportSeeds(let seeds, let assumedPort): log.failures.write(seeds.failures, assumedPort: assumedPort)
+    case .reportSlowLookups(let entries): log.failures.write(slowAmong: entries)
     case .reportAwaited(let peer): log.write(awaited: peer)
     case .save(let memory, let time): peersFile?.save(memory, at: time)
-    case .warn(let text): log.warn(text)
+    case .warn(let warning): log.write(warning)
     case .giveUp(let error):
       let policy = machine.withLock { $0.loop.configuration.onExhausted }
       log.write(error, policy: policy)
@@ -290,7 +296,7 @@ extension RetryJoinRunner {
     if Task.isCancelled { return }
     runningJoin = nil
     for seed in machine.withLock({ $0.search.dialedSeeds }) {
-      report(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "the driver reported no outcome"))))
+      report(.seedOutcome(SeedOutcome(seed, .failed(.general("the driver reported no outcome")))))
     }
   }
 

@@ -135,7 +135,7 @@ struct YAMLTreeBuilder {
       {
         throw YAMLError(
           "'\(YAMLField.excerpt(of: field.key))' is already set on line \(line)", at: field.position,
-          remedy: "keep one of the two")
+          remedy: "write it once, and put several values into one list")
       }
       merged.append(field)
     }

@@ -42,13 +42,13 @@ struct JoinFailureCase: Sendable {
   }
 
   private static func seeds(
-    _ title: String, _ result: SeedOutcome.Result, count: Int = 2, attempts: Int = 2
+    _ title: String, _ result: DialResult, count: Int = 2, attempts: Int = 2
   ) -> JoinFailureCase {
     JoinFailureCase(
       title: title, dns: .addresses(Array(seedAddresses.prefix(count))), seeds: .result(result), attempts: attempts)
   }
 
-  private static func oneSeed(_ title: String, _ result: SeedOutcome.Result) -> JoinFailureCase {
+  private static func oneSeed(_ title: String, _ result: DialResult) -> JoinFailureCase {
     seeds(title, result, count: 1)
   }
 
@@ -56,7 +56,9 @@ struct JoinFailureCase: Sendable {
   private static let thisNode = PeerAddress(IPAddress(bytes: [10, 0, 0, 1]) ?? .loopbackV4, port: 8946)
   private static let otherNode = PeerAddress(IPAddress(bytes: [10, 0, 0, 66]) ?? .loopbackV4, port: 8946)
 
-  private static func reason(_ error: EnvelopeError) -> String { "\(error.message); \(error.remedy)" }
+  private static func refusal(_ error: EnvelopeError) -> DialResult {
+    .otherCluster(.otherCluster(error.message, remedy: error.remedy))
+  }
 
   private static let noMatch = """
     {"droplets": [
@@ -94,13 +96,13 @@ struct JoinFailureCase: Sendable {
         "\(host) has a certificate that is not trusted: its chain ends at the unknown issuer 'Corp Proxy CA'",
         cause: .untrustedIssuer)),
     cloud("The provider does not answer", HTTPTransportError(.timedOut, "\(host) did not answer within 15s")),
-    oneSeed("The seed accepts the connection, but does not answer", .silent(at: GossipPort(8946, own: 8946))),
+    oneSeed("The seed accepts the connection, but does not answer", .failed(.silent(at: GossipPort(8946, own: 8946)))),
     oneSeed("The seed is an HTTP server", .notGossip("it answers HTTP", at: GossipPort(8946, own: 8946))),
     JoinFailureCase(
       title: "The entry has no port, and this node's own port is dialed", entry: "10.0.0.10", port: 9000,
       seeds: .result(.refused)),
-    oneSeed("The seed has another key", .otherCluster(reason: reason(.unknownEncryptionKey))),
-    oneSeed("The seed has another cluster-label", .otherCluster(reason: reason(.labelMismatch))),
+    oneSeed("The seed has another key", refusal(.unknownEncryptionKey)),
+    oneSeed("The seed has another cluster-label", refusal(.labelMismatch)),
     oneSeed("Another member has the same name", .nameTaken("web-1", by: otherNode, thisNode: thisNode)),
     oneSeed("A member that no longer answers has the same name", .nameNotFree("web-1", at: otherNode)),
     oneSeed("The cluster cannot reach this node", .notPinged(at: thisNode)),

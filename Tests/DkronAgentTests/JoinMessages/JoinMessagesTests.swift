@@ -68,6 +68,7 @@ struct JoinMessagesTests {
       for forbidden in ["nil", "null", "Optional", "()", ": |", ":  ", "| |", "secret-token"] {
         #expect(!text.contains(forbidden), "\(failure.title): \(text)")
       }
+      #expect(lines.allSatisfy { $0.count <= 375 }, "\(failure.title): \(text)")
       let attempts = lines.filter { $0.contains(" attempt=") }
       #expect(attempts.allSatisfy { $0.contains(" next_attempt=") }, "\(failure.title): \(text)")
       #expect(attempts.count { !$0.contains(" repeats=") } == 1, "\(failure.title): \(text)")

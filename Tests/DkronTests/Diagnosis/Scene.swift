@@ -2,10 +2,10 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import RetryJoin
 
 @testable import DkronAgent
 @testable import PeerGossip
+@testable import RetryJoin
 
 /// An agent beside one node of a `Cluster`. Its loop and its watches are the real ones, with a time of their own.
 struct Scene {
@@ -22,7 +22,7 @@ struct Scene {
   /// The result of each entry. One that is missing here is an address.
   var lookups: [String: Lookup] = [:]
   /// The result of dialing a host. Otherwise, a live machine accepts the node, and any other address times out.
-  var dials: [UInt8: SeedOutcome.Result] = [:]
+  var dials: [UInt8: DialResult] = [:]
   /// What the tests of `doctor` find at a host, if that is more than the result of a dial says.
   var faults: [UInt8: SeedFault] = [:]
   /// What the tests of `doctor` find about this node.
@@ -36,6 +36,7 @@ struct Scene {
 
   private let entries: [String]
   private var loop: RetryJoinStateMachine<ManualClock.Instant>
+  private var attemptLog: AttemptLog
   private var votes = LeadershipWatch()
   private var ports = RPCWatch()
   private var watch = FindingWatch()
@@ -46,6 +47,7 @@ struct Scene {
   init(on node: String, entries: [String], configuration: RetryJoinConfiguration) {
     self.node = node
     self.entries = entries
+    attemptLog = AttemptLog(logger: log.logger)
     let loopEntries = entries.map { text in
       LoopEntry(identity: text, kind: (try? HostPort(parsing: text)).map(LoopEntry.Kind.host) ?? .other, label: text)
     }
@@ -93,7 +95,7 @@ struct Scene {
     let hosts = Set(entries.flatMap(hosts)).subtracting([cluster.machines[node]?.host ?? 0]).sorted()
     var examination = Examination(
       seeds: hosts.map { host in
-        let fault = faults[host] ?? SeedFault(answer(of: host)).flatMap { $0.isDown ? $0 : nil }
+        let fault = faults[host] ?? answer(of: host).fault.flatMap { $0.isDown ? $0 : nil }
         let name = cluster.machines.first { $0.value.host == host }?.key
         return Examination.SeedResult(
           address: Self.seed(host).endpoint, node: fault == nil ? name.flatMap(cluster.member) : nil,
@@ -171,8 +173,11 @@ struct Scene {
         for seed in seeds {
           let result = dial(seed.address.bytes[3])
           if result.isJoined { hasJoined = true }
-          send(.seedOutcome(SeedOutcome(seed: seed, result: result)))
+          send(.seedOutcome(SeedOutcome(seed, result)))
         }
+      case .report(let report): attemptLog.write(report)
+      case .reportSeeds(let seeds, let assumedPort): attemptLog.failures.write(seeds.failures, assumedPort: assumedPort)
+      case .warn(let warning): attemptLog.write(warning)
       default: break
       }
     }
@@ -181,7 +186,9 @@ struct Scene {
   private mutating func lookUp(_ index: Int) {
     let seeds = hosts(of: entries[index]).map(Self.seed)
     if !seeds.isEmpty { send(.page(index, seeds)) }
-    send(.lookupFinished(index, lookup(of: entries[index])))
+    let report = lookup(of: entries[index])
+    attemptLog.failures.write(report, of: loop.status(at: now).entries[index].source)
+    send(.lookupFinished(index, report))
   }
 
   private func lookup(of entry: String) -> EntryReport {
@@ -203,11 +210,11 @@ struct Scene {
     }
   }
 
-  private func dial(_ host: UInt8) -> SeedOutcome.Result {
-    seen.membershipError.map { .failed(reason: $0) } ?? answer(of: host)
+  private func dial(_ host: UInt8) -> DialResult {
+    seen.membershipError.map { .failed(.general($0.cause, remedy: $0.remedy)) } ?? answer(of: host)
   }
 
-  private func answer(of host: UInt8) -> SeedOutcome.Result {
+  private func answer(of host: UInt8) -> DialResult {
     let name = cluster.machines.first { $0.value.host == host && $0.value.status == .alive }?.key
     return dials[host] ?? name.map { .joined(name: $0) } ?? .timedOut
   }

@@ -1,4 +1,7 @@
+import Glibc
+import JoinDrivers
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import DkronAgent
@@ -10,9 +13,9 @@ import Testing
 @Suite("The loop and doctor say the same about a seed")
 struct SeedFaultTests {
   private static let failures: [(StreamRequest.Failure, Finding.Kind)] = [
-    (.refused, .refused), (.timedOut, .timedOut), (.unreachable(SeedOutcome.Result.noRouteReason), .unreachable),
-    (.unreachable(SeedOutcome.Result.noNetworkReason), .unreachable),
-    (.unreachable("no file descriptor is free"), .unreachable), (.silent, .noGossip), (.closed, .noGossip),
+    (.refused, .refused), (.timedOut, .timedOut), (.unreachable(SocketFailure(errno: EHOSTUNREACH)), .unreachable),
+    (.unreachable(SocketFailure(errno: ENETUNREACH)), .unreachable),
+    (.unreachable(SocketFailure(errno: EMFILE)), .unreachable), (.silent, .noGossip), (.closed, .noGossip),
     (.notGossip("it is HTTP"), .noGossip), (.tooLong, .noGossip), (.otherKey, .otherKey), (.encrypted, .otherKey),
     (.notEncrypted, .otherKey), (.rejected("no"), .otherKey),
   ]
@@ -31,11 +34,8 @@ struct SeedFaultTests {
     let ofDoctor = try #require(report.findings.first { $0.kind == kind }?.details.first)
 
     #expect(ofLoop.about.contains(.node(seed.endpoint)) && ofDoctor.about.contains(.node(seed.endpoint)))
-    // An entry without a port also names the port that was dialed.
-    #expect(ofLoop.cause.replacing(" at port 8946", with: "") == ofDoctor.cause)
-    // Only doctor has ruled out the MTU.
-    #expect(ofLoop.remedy?.replacing(", or check the MTU", with: "") == ofDoctor.remedy)
-    #expect(scene.dials[9].flatMap { SeedFault($0) }?.isDown == scene.faults[9]?.isDown)
+    #expect(ofLoop.explanation == ofDoctor.explanation)
+    #expect(scene.dials[9]?.fault?.isDown == scene.faults[9]?.isDown)
     #expect(report.seeds.map(\.result) == [kind.rawValue])
     #expect(report.diagnosis.problems.map(\.details) == [[ofDoctor]])
   }

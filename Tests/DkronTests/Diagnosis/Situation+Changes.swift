@@ -26,7 +26,7 @@ extension Situation {
     },
     Situation(
       "all servers of Dkron 3 return at new addresses", is: (.problem, .noLeader),
-      says: ["s2: it is at 10.0.0.2:6868, but Dkron 3 dials its old address 10.0.0.22:6868", "peers.json"],
+      says: ["s1: it is at 10.0.0.1:6868, but Dkron 3 dials its old address 10.0.0.21:6868", "peers.json"],
       never: ["RPC port", "0.0.0.0 "]
     ) { scene in
       scene.useDkron3()

@@ -86,7 +86,8 @@ extension Situation {
     },
     Situation("Dkron restarts") { scene in
       scene.pass(seconds: 60)
-      scene.seen.membershipError = "cannot read Dkron at 10.0.0.1:8946: connection refused; start it"
+      scene.seen.membershipError = Explanation(
+        "cannot read Dkron at 10.0.0.1:8946: connection refused", remedy: "start it")
       scene.pass(seconds: 60)
       scene.seen.membershipError = nil
     },

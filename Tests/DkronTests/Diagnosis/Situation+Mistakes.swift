@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import PeerGossip
 
 @testable import DkronAgent
@@ -37,18 +38,18 @@ extension Situation {
     ) { _ in },
     Situation(
       "a wrong port", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined),
-      says: ["refused", "correct the port"],
+      says: ["refused", "check the port"],
       never: aboutServers + ["timed out"]
     ) { $0.dials[1] = .refused },
     Situation(
-      "no route", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined), says: ["no route", "the routes"],
+      "no route", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined), says: ["no route", "its firewall"],
       never: aboutServers
-    ) { $0.dials[1] = .failed(reason: SeedOutcome.Result.noRouteReason) },
+    ) { $0.dials[1] = .noRoute },
     Situation(
       "an HTTP port", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined), says: ["HTTP", "the gossip port"],
       never: aboutServers + ["firewall"]
     ) { scene in
-      scene.dials[1] = .failed(reason: "it answers HTTP; use the gossip port")
+      scene.dials[1] = .failed(.noGossip("it answers HTTP", remedy: "use the gossip port"))
       scene.faults[1] = SeedFault(.noGossip, "no gossip", Explanation("it is HTTP", remedy: "use the gossip port"))
     },
     Situation(
@@ -99,7 +100,7 @@ extension Situation {
     ) { _ in },
     Situation(
       "the members of a node with only the setting join leave", on: "w1", configuration: oneShot,
-      is: (.pending, .notJoined), says: ["lost all other members", "join ADDRESS"]
+      is: (.pending, .notJoined), says: ["lost all other members", "dkron reload"]
     ) { scene in
       scene.pass(seconds: 60)
       scene.begin(with: "w1")
@@ -115,19 +116,12 @@ extension Situation {
       let servers = ["s1", "s2"].compactMap(scene.cluster.member).map { [KnownNode($0)] }
       let obstacle = JoinObstacle.twoClusters(.dkron, own: servers[0], seed: servers[1], .merge)
       scene.dials[50] = obstacle.result()
-      scene.faults[50] = SeedFault(obstacle, side: "Dkron")
+      scene.faults[50] = obstacle.fault(side: "Dkron")
     },
     Situation(
       "another key, and a retired address", on: "w1", entries: ["10.0.0.1", "10.0.0.9"], is: (.problem, .otherCluster),
       says: ["another key"], mistakes: 2
     ) { $0.changeKey(of: 1) },
-    Situation(
-      "two lookups need one remedy", on: "w1", entries: [cloud, "file=a.txt"], is: (.problem, .lookupFailed),
-      says: ["access denied", "not allowed", "allow DescribeInstances"]
-    ) {
-      let other = DiscoveryError(.denied, in: "aws", "not allowed", remedy: denied.remedy)
-      $0.lookups = [cloud: .failure(denied), "file=a.txt": .failure(other)]
-    },
     Situation(
       "a worker has no entries", on: "w1", entries: [], is: (.problem, .noServers), says: ["there are no entries"],
       never: ["start the servers"]
@@ -139,7 +133,8 @@ extension Situation {
       "Dkron does not run", is: (.problem, .program), says: ["cannot read Dkron at 10.0.0.1", "start it"],
       never: aboutServers + ["has not joined"]
     ) { scene in
-      scene.seen.membershipError = "cannot read Dkron at 10.0.0.1:8946: connection refused; start it"
+      scene.seen.membershipError = Explanation(
+        "cannot read Dkron at 10.0.0.1:8946: connection refused", remedy: "start it")
       scene.ownFaults = [
         Finding(.program, "cannot read Dkron at 127.0.0.1:8946", remedy: "start it", about: [.program])
       ]
@@ -149,7 +144,7 @@ extension Situation {
       never: aboutServers + ["has not joined"]
     ) { scene in
       let (cause, remedy) = (JoinObstacle.startingDkronCause, JoinObstacle.startingDkronRemedy)
-      scene.seen.membershipError = "\(cause); \(remedy)"
+      scene.seen.membershipError = Explanation(cause, remedy: remedy)
       scene.driverFindings = [Finding(.programStarting, cause, remedy: remedy, about: [.program])]
       scene.ownFaults = [Finding(.program, cause, remedy: remedy, about: [.program])]
     },
@@ -237,14 +232,14 @@ extension Situation {
       says: ["(s3)", "the next failure"]
     ) { scene in
       scene.later(.failed, "s3")
-      scene.dials[3] = .failed(reason: SeedOutcome.Result.noRouteReason)
+      scene.dials[3] = .noRoute
     },
     Situation(
       "a server crashes, and an entry has a retired address", entries: ["10.0.0.2", "10.0.0.3", "10.0.0.9"],
       is: (.problem, .deadVoter), says: ["the next failure"], mistakes: 2
     ) { scene in
       scene.later(.failed, "s3")
-      scene.dials[9] = .failed(reason: SeedOutcome.Result.noRouteReason)
+      scene.dials[9] = .noRoute
     },
     Situation(
       "the sidecars will remove a crashed server", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
@@ -342,7 +337,7 @@ extension Situation {
       says: ["has no leader, so no job runs", "bootstrap-expect is 3"], never: ["force-leave"]
     ) { $0.begin(with: "s1", "s2") },
     Situation(
-      "bootstrap-expect differs", is: (.problem, .bootstrapExpect), says: ["s3: bootstrap-expect 2", "no leader"]
+      "bootstrap-expect differs", is: (.problem, .bootstrapExpect), says: ["no leader", "s3: bootstrap-expect 2"]
     ) { scene in
       scene.cluster.voters = []
       scene.cluster.set("s3") { $0.expect = 2 }

@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import PeerGossip
 import RetryJoin
 import Testing
@@ -45,7 +46,7 @@ extension Scene {
   mutating func changeKey(of hosts: UInt8...) {
     let explanation = Explanation("it uses another key", remedy: "set encrypt to the key of the cluster")
     for host in hosts {
-      dials[host] = .otherCluster(reason: explanation.description)
+      dials[host] = .otherCluster(.otherCluster(explanation.cause, remedy: explanation.remedy))
       faults[host] = SeedFault(.otherKey, "a node has another key", explanation)
     }
   }

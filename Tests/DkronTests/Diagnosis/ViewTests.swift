@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import Logging
 import RetryJoin
 import Testing
 
@@ -29,7 +30,7 @@ struct ViewTests {
       scene.pass(seconds: 330)
       status = try JSONDecoder().decode(JoinStatus.self, from: JSONEncoder().encode(scene.status))
       doctor = try JSONDecoder().decode(DoctorReport.self, from: JSONEncoder().encode(scene.doctorReport))
-      log = scene.log.text
+      log = scene.log.texts(.warning).joined(separator: "\n")
       metric = MetricFamily(problems: status.problems).samples.filter { $0.value == 1 }.map(\.labels[0].value)
     }
 
@@ -44,10 +45,8 @@ struct ViewTests {
       ]
     }
 
-    /// The texts of the views that show only problems.
-    var alarms: [String: String] {
-      ["the log": log, "problems": status.problems.map(\.message).joined(separator: "\n")]
-    }
+    /// The text of the view that shows only problems.
+    var alarms: [String: String] { ["problems": status.problems.map(\.message).joined(separator: "\n")] }
   }
 
   private func expect(_ situation: Situation, in texts: [String: String]) {
@@ -65,6 +64,8 @@ struct ViewTests {
     let finding = try #require(diagnosis.findings.first { $0.kind == worst.kind }, "\(diagnosis)")
     let isProblem = worst.severity == .problem
     expect(situation, in: views.texts.merging(isProblem ? views.alarms : [:]) { $1 })
+    // A line of the log has room for the first cause only.
+    #expect(!isProblem || situation.cause.prefix(1).allSatisfy(views.log.contains), "\(views.log)")
     #expect(diagnosis.severity == worst.severity)
     #expect(diagnosis.headline == finding.summary)
     #expect(views.status.headline.hasSuffix("; \(finding.summary)"))
@@ -142,7 +143,7 @@ struct ViewTests {
     expect(situation, in: views.texts)
     #expect(views.status.diagnosis.severity == nil)
     #expect(!views.status.headline.contains(";"))
-    #expect(views.log == "")
+    #expect(!views.log.contains("problem began"))
     #expect(views.metric == [])
     #expect(views.doctor.problems.map(\.message) == [])
     #expect(views.texts["doctor"]?.contains("No problem found") == true)
@@ -155,7 +156,7 @@ struct ViewTests {
     scene.pass(seconds: 10)
     #expect(scene.status.diagnosis.severity == .pending)
     #expect(scene.status.problems == [])
-    #expect(scene.log.text == "")
+    #expect(scene.log.texts(.warning) == [])
     #expect(scene.doctorReport.problems.isEmpty)
     #expect(DoctorText(scene.doctorReport).text.contains("1 finding is pending."))
   }

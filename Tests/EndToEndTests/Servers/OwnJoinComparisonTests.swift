@@ -37,7 +37,7 @@ struct OwnJoinComparisonTests {
     }
     try await story(kind, isOwnJoin: false) { me, seed, knowledge in
       try await withSidecar(kind.sidecarFlags, on: me, joining: "\(seed.address)") { sidecar in
-        try await sidecar.waitForLine(containing: " | seeds: 1 joined")
+        try await sidecar.waitForLine(containing: " peers=")
         // Waiting would let the programs' regular exchanges complete half a join.
         #expect(try await knowledge() == expected)
       }
@@ -151,7 +151,7 @@ struct OwnJoinComparisonTests {
         try await withConsul(inStep: stepOfSeed, on: seed) {
           var isJoined = false
           try await withSidecar(flags, on: me, joining: "\(seed.address)") { sidecar in
-            isJoined = try await sidecar.waitForLine(containing: " | seeds: 1 ").contains("1 joined")
+            isJoined = try await sidecar.waitForLine(containing: " attempt=1 ").contains(" peers=")
           }
           for host in network.hosts {
             #expect(try await MemberlistProgram.consul.liveMembers(on: host).count == (isJoined ? 2 : 1))
@@ -165,7 +165,7 @@ struct OwnJoinComparisonTests {
 
   @Test(
     "Consul's WAN pool joins only another WAN pool",
-    arguments: [(8302, 8302, "1 joined"), (8301, 8302, "usually 8301"), (8302, 8301, "usually 8302")])
+    arguments: [(8302, 8302, " peers="), (8301, 8302, "usually 8301"), (8302, 8301, "usually 8302")])
   func pools(port: Int, portOfSeed: Int, expected: String) async throws {
     let consul = MemberlistProgram.consul
     try await NetworkNamespaces.with("me", "far") { network in
@@ -173,8 +173,8 @@ struct OwnJoinComparisonTests {
         try await consul.run("far", on: network["far"], options: ["-datacenter=far"]) { _ in
           let flags = ["--membership", "sidecar", "--sidecar-addr", ":\(port)", "--encrypt", MemberlistProgram.key]
           try await withSidecar(flags, on: network["me"], joining: "\(network["far"].address):\(portOfSeed)") {
-            let result = try await $0.waitForLine(containing: " | seeds: 1 ")
-            #expect(result.contains(expected))
+            try await $0.waitForLine(containing: " attempt=1 ")
+            #expect($0.errors.contains(expected))
           }
           for host in network.hosts {
             let pool = try await host.lines(of: "curl -s '127.0.0.1:8500/v1/agent/members?wan=1' | jq '.[].Port'")

@@ -58,7 +58,7 @@ extension ProgramTests {
           #expect(page.contains(">This node has not joined</h1>"), "\(page)")
           #expect(page.ranges(of: ">This node has not joined<").count == 1, "\(page)")
           let items = page.matches(of: /<li>.*?<\/li>/).map(\.output)
-          #expect(items.map { [$0.ranges(of: cause).count, $0.ranges(of: "Remedy:").count] } == [[2, 1]], "\(page)")
+          #expect(items.map { [$0.ranges(of: cause).count, $0.ranges(of: "Remedy:").count] } == [[1, 1]], "\(page)")
           // The remedy is ordinary text, like its cause.
           #expect(page.contains("\(cause)</div><p><strong>Remedy:</strong> use the seed's gossip port"), "\(page)")
         }

@@ -140,7 +140,7 @@ struct RealKubernetesTests {
 
   private func expectMistakes(_ cluster: Cluster) async throws {
     for (options, user, code, remedy) in [
-      (Self.selector, Self.reader, .denied, "add namespace= to search only one namespace, or add a ClusterRole"),
+      (Self.selector, Self.reader, .denied, "allows list on pods in namespace default"),
       ("namespace=other \(Self.selector)", Self.reader, .denied, "allows list on pods in namespace other"),
       ("namespace=jobs \(Self.selector)", "{token: canary}", .denied, "renew the token"),
       ("namespace=jobs \(Self.selector)", "{}", .denied, "add a token"),

@@ -96,7 +96,7 @@ struct RealSidecarTests {
               }
               #expect(try await consul.liveMembers(on: seed).count == 2)
               try await folder.withAgent(flags, on: me, variables: ["CONSUL_HTTP_TOKEN": token]) { sidecar in
-                try await sidecar.waitForLine(containing: " | seeds: 1 joined", within: Program.convergence)
+                try await sidecar.waitForLine(containing: " peers=", within: Program.convergence)
                 try await fire("later")
                 try await agent.waitForLine(containing: "event_name=later", within: Program.convergence)
                 #expect(!agent.output.contains("event_name=earlier"))
@@ -118,7 +118,7 @@ struct RealSidecarTests {
           try await Program.with { folder in
             let flags = consul.sidecarFlags + ["--retry-join", "\(network["far"].address)"]
             try await folder.withAgent(flags, on: network["me"]) { sidecar in
-              try await sidecar.waitForLine(containing: "refused the join: the seed is in the datacenter 'far'; use")
+              try await sidecar.waitForLine(containing: "refused the join: the seed is in the datacenter 'far'")
               for host in network.hosts { #expect(try await consul.liveMembers(on: host) == ["\(host.address)"]) }
             }
           }

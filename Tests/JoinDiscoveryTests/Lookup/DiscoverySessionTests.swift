@@ -88,7 +88,7 @@ struct DiscoverySessionTests {
     let report = try await lookup
     #expect(report.error?.code == code)
     #expect(report.error?.provider == "dns")
-    #expect(report.summary.hasPrefix("failed: db.example"))
+    #expect(report.error?.isMissingName == (reason == .notFound))
   }
 
   @Test("The lookup of a host name ends after 60 s")
@@ -181,7 +181,7 @@ struct DiscoverySessionTests {
       query, in: session(.pages([page, SeedPage(seeds: [try seed("10.0.0.3")], rowCount: 1)]), resolver: resolver))
     #expect(pages.endpoints == ["10.0.0.1", "10.0.0.2:80", "10.0.0.3"])
     #expect(report.rowCount == 4)
-    #expect(report.summary.hasPrefix("3 found, then failed: nowhere.example has no address"))
+    #expect(report.summary.hasPrefix("3 found, then failed: nowhere.example: no address"))
   }
 
   @Test("The option port replaces the port of every address")
@@ -273,8 +273,7 @@ struct DiscoverySessionTests {
     clock.advance(by: .seconds(90))
     let report = try await lookup
     #expect(report.error?.message.hasSuffix("while waiting for db.example at the name server 10.0.0.53") == true)
-    #expect(
-      report.error?.remedy.hasSuffix("/etc/resolv.conf; if it answers at all, allow more time with timeout=") == true)
+    #expect(report.error?.remedy.hasSuffix("/etc/resolv.conf") == true)
   }
 
   @Test("Pages that a provider reports after its deadline are ignored")
@@ -341,7 +340,7 @@ struct DiscoverySessionTests {
     }
     #expect(try await lookUp("{{ GetPeers }}", in: session).summary == "3 found")
     #expect(Set(pages.endpoints) == ["10.0.0.1:80", "10.0.0.9", "10.0.0.2"])
-    #expect(try await lookUp("{{ GetPeers }}", in: session).summary == "nothing found")
+    #expect(try await lookUp("{{ GetPeers }}", in: session).found == 0)
     #expect(try await lookUp("{{ GetPeers }}", in: session).summary == "1 found")
   }
 
@@ -349,7 +348,7 @@ struct DiscoverySessionTests {
   func templatePartialResults() async throws {
     let report = try await lookUp("{{ x }}", in: session { _ in "nowhere.example 10.0.0.1" })
     #expect(pages.endpoints == ["10.0.0.1"])
-    #expect(report.summary.hasPrefix("1 found, then failed: nowhere.example has no address"))
+    #expect(report.summary.hasPrefix("1 found, then failed: nowhere.example: no address"))
   }
 
   @Test(

@@ -9,8 +9,11 @@ struct EntryReportTests {
     "The summary contains the number of results, the reasons for skipped rows and the error",
     arguments: [
       (EntryReport(entry: "e", found: 1), "1 found"),
-      (EntryReport(entry: "e", found: 0), "nothing found"),
-      (EntryReport(entry: "e", found: 0, origin: "region r", explanation: "why"), "nothing found: region r; why"),
+      (EntryReport(entry: "e", found: 0), "nothing found: no address"),
+      (
+        EntryReport(entry: "e", found: 0, origin: "region r", explanation: "why"),
+        "nothing found: no address; region r; why"
+      ),
       (EntryReport(entry: "e", found: 1, explanation: "why"), "1 found"),
       (EntryReport(entry: "e", found: 1, rowCount: 1), "1 found (1 machine read)"),
       (

@@ -78,7 +78,7 @@ struct NameLookupTests {
       (Answers("A and AAAA", both: serverFailure, v4: v4, v6: v6), "2 found"),
       (
         Answers("SERVFAIL for A, no AAAA", both: serverFailure, v4: serverFailure, v6: .failure(.notFound)),
-        "failed: db.example: server failure"
+        "failed: server failure"
       ),
     ])
   func separateAnswers(answers: Answers, summary: String) async throws {
@@ -93,7 +93,7 @@ struct NameLookupTests {
     "If the name server answers at once, the families are not looked up separately",
     arguments: [
       (Answers("one host", both: v4, v4: v4, v6: v6), "1 found"),
-      (Answers("no such name", both: .failure(.notFound), v4: v4, v6: v6), "failed: db.example has no address"),
+      (Answers("no such name", both: .failure(.notFound), v4: v4, v6: v6), "failed: no address record"),
     ])
   func immediateAnswer(answers: Answers, summary: String) async throws {
     let report = try await lookUp(answers, endpoints: AwaitableValue([]))

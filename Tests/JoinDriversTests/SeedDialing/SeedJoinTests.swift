@@ -14,7 +14,7 @@ struct SeedJoinTests {
     /// The number of exchanges that do not wait for the clock. It stands still for them, however slow the machine is.
     var working = 0
     var exchanges: [UInt16] = []
-    var outcomes: [UInt16: SeedOutcome.Result] = [:]
+    var outcomes: [UInt16: DialResult] = [:]
 
     var joined: [UInt16] { outcomes.filter { if case .joined = $0.value { true } else { false } }.map(\.key) }
   }
@@ -25,7 +25,7 @@ struct SeedJoinTests {
   /// Joins through seeds that all accept a connection. `exchange` returns the result for a port; nil if the seed is
   /// silent.
   private func run(
-    _ seeds: AsyncStream<[Seed]>, exchange: @escaping @Sendable (UInt16) -> SeedOutcome.Result?
+    _ seeds: AsyncStream<[Seed]>, exchange: @escaping @Sendable (UInt16) -> DialResult?
   ) async {
     let join = SeedJoin(
       dialer: SeedDialer(clock: clock) { _ in nil }, exchangeLimit: 64, knownResult: { _ in nil },
@@ -47,7 +47,7 @@ struct SeedJoinTests {
       })
     await join.run(seeds) { [state] outcome in
       state.change { state in
-        #expect(state.outcomes.updateValue(outcome.result, forKey: outcome.seed.port ?? 0) == nil)
+        #expect(state.outcomes.updateValue(outcome.dialResult, forKey: outcome.seed.port ?? 0) == nil)
       }
     }
   }
@@ -56,7 +56,7 @@ struct SeedJoinTests {
 
   /// Joins through seeds at these ports, and advances the clock until each has an outcome.
   private func join(
-    _ ports: Range<UInt16>, exchange: @escaping @Sendable (UInt16) -> SeedOutcome.Result?
+    _ ports: Range<UInt16>, exchange: @escaping @Sendable (UInt16) -> DialResult?
   ) async throws -> State {
     try await withDeadline(for: "the join", seen: { [state] in "\(state.current)" }) { [clock] in
       let task = Task { await run(.list(seeds(ports)), exchange: exchange) }

@@ -11,7 +11,7 @@ struct SerfJoinTests {
   let local = Member(name: "a", address: .loopbackV4, port: 7946)
 
   /// Returns a dialer for seeds that accept connections, except at the ports in `failures`.
-  private func dialer(_ failures: [UInt16: SeedOutcome.Result] = [:]) -> SeedDialer {
+  private func dialer(_ failures: [UInt16: DialResult] = [:]) -> SeedDialer {
     SeedDialer(clock: clock) { failures[$0.port ?? 0] }
   }
 
@@ -22,16 +22,16 @@ struct SerfJoinTests {
   }
 
   private func join(
-    _ script: FakeSerfAgent.Script, _ seeds: [Seed], failures: [UInt16: SeedOutcome.Result] = [:]
-  ) async throws -> (outcomes: [UInt16: SeedOutcome.Result], joins: [String]) {
+    _ script: FakeSerfAgent.Script, _ seeds: [Seed], failures: [UInt16: DialResult] = [:]
+  ) async throws -> (outcomes: [UInt16: DialResult], joins: [String]) {
     try await FakeSerfAgent.serve(script) { agent in
       let seedJoin = SerfSeedJoin(
         configuration: SerfMembershipConfiguration(agent: agent.address, jitterSeed: 7), dialer: dialer(failures),
         clock: clock, context: context)
-      let outcomes = AwaitableValue<[UInt16: SeedOutcome.Result]>([:])
+      let outcomes = AwaitableValue<[UInt16: DialResult]>([:])
       try await withDeadline(for: "the join") {
         await seedJoin.run(.list(seeds)) { outcome in
-          outcomes.change { $0[outcome.seed.port ?? 0] = outcome.result }
+          outcomes.change { $0[outcome.seed.port ?? 0] = outcome.dialResult }
         }
       }
       let joins = agent.requests.filter { $0.command == "join" }
@@ -83,11 +83,11 @@ struct SerfJoinTests {
   func nameConflict() async throws {
     let script = FakeSerfAgent.Script(members: [local], joins: ["127.0.0.1:5": (1, [])])
     let (outcomes, _) = try await join(script, seeds(5))
-    guard case .failed(let reason)? = outcomes[5] else {
+    guard case .failed(let fault)? = outcomes[5] else {
       Issue.record("unexpected outcomes: \(outcomes)")
       return
     }
-    #expect(reason.contains("'a'") && reason.contains("127.0.0.1:5") && reason.contains("127.0.0.1:7946"))
+    #expect(["'a'", "127.0.0.1:5", "127.0.0.1:7946"].allSatisfy(fault.explanation.description.contains))
   }
 
   @Test("The agent is not asked to join a live member")
@@ -154,11 +154,11 @@ struct SerfJoinTests {
     let script = FakeSerfAgent.Script(members: [local], joins: ["127.0.0.1:2": (1, [member(2)])])
     let (outcomes, _) = try await join(script, seeds(1, 2))
     #expect(outcomes[2] == .joined(name: "n2"))
-    guard case .failed(let reason)? = outcomes[1] else {
+    guard case .failed(let fault)? = outcomes[1] else {
       Issue.record("unexpected outcomes: \(outcomes)")
       return
     }
-    #expect(reason.contains("Failed to join 127.0.0.1:1"))
+    #expect(fault.explanation.cause.contains("Failed to join 127.0.0.1:1"))
   }
 
   @Test("Without an agent, all seeds fail, with the reason and a remedy")

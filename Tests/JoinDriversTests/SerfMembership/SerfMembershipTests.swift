@@ -195,7 +195,7 @@ struct SerfMembershipTests {
   @Test(
     "A missing name of the agent and failing name servers are two errors",
     arguments: [
-      (.notFound, "serf.example has no address; check the spelling, or wait until the name is published"),
+      (.notFound, "no address record; check the name, or wait until it is published"),
       (.timedOut, "the name servers did not answer in time"),
     ] as [(NameResolutionError.Reason, String)])
   func failedLookup(reason: NameResolutionError.Reason, text: String) async {

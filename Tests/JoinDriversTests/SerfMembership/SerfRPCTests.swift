@@ -1,3 +1,4 @@
+import Glibc
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
@@ -182,14 +183,13 @@ struct SerfRPCTests {
   @Test(
     "Each error names the agent's address and a remedy",
     arguments: [
-      SerfRPCError.unreachable(reason: "connection refused"), .closed(reason: "the agent closed it"),
+      SerfRPCError.unreachable(SocketFailure(errno: ECONNREFUSED)), .closed(reason: "the agent closed it"),
       .authenticationRequired, .wrongKey, .rejected(command: "tags", reason: "too long"), .violation(reason: "x"),
       .deadline(command: "join", after: .seconds(60)), .noConnection(after: .seconds(5)),
     ])
   func errors(error: SerfRPCError) {
     let text = "\(error.membershipError(agent: HostPort(.loopbackV4, port: 7373)))"
     #expect(text.contains("127.0.0.1:7373"))
-    #expect(text.contains("; "))
     #expect(!text.contains("nil") && !text.contains("Optional"))
   }
 

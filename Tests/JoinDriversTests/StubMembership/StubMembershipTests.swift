@@ -14,7 +14,7 @@ struct StubMembershipTests {
 
   /// Creates a driver. Seeds that are neither accepting nor failing time out.
   private func stub(
-    at address: IPAddress = .loopbackV4, accepting: Set<HostPort> = [], failing: [HostPort: SeedOutcome.Result] = [:]
+    at address: IPAddress = .loopbackV4, accepting: Set<HostPort> = [], failing: [HostPort: DialResult] = [:]
   ) -> StubMembership {
     StubMembership(
       name: "local", address: address, port: 8946, tags: ["dc": "x"],
@@ -24,10 +24,10 @@ struct StubMembershipTests {
       logger: logs.logger)
   }
 
-  private func outcomes(_ stub: StubMembership, _ ports: UInt16...) async -> [UInt16: SeedOutcome.Result] {
-    var results: [UInt16: SeedOutcome.Result] = [:]
+  private func outcomes(_ stub: StubMembership, _ ports: UInt16...) async -> [UInt16: DialResult] {
+    var results: [UInt16: DialResult] = [:]
     for await outcome in stub.join(ports.map { Seed(.loopbackV4, port: $0) }) {
-      results[outcome.seed.port ?? 0] = outcome.result
+      results[outcome.seed.port ?? 0] = outcome.dialResult
     }
     return results
   }

@@ -143,9 +143,9 @@ struct AWSCredentialsTests {
     for reason in [
       "AWS_ACCESS_KEY_ID is not set", "/h/.aws/credentials does not exist", "AWS_EC2_METADATA_DISABLED is true",
     ] {
-      #expect(error.remedy.contains(reason), "\(error)")
+      #expect(error.message.contains(reason), "\(error)")
     }
-    #expect(error.remedy.contains("access_key_id="))
+    #expect(error.cause == "cannot find credentials" && error.remedy.contains("IAM role"))
   }
 
   @Test(

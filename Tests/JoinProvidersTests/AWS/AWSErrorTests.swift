@@ -51,9 +51,9 @@ struct AWSErrorTests {
     ErrorExample(400, "RequestExpired", .denied, "set the clock"),
     ErrorExample(400, "SignatureDoesNotMatch", .denied, "check that the secret access key"),
     ErrorExample(400, "InvalidSignatureException", .denied, "check that the secret access key"),
-    ErrorExample(400, "AuthFailure", .denied, "eu-west-1 is the right one"),
-    ErrorExample(400, "InvalidClientTokenId", .denied, "eu-west-1 is the right one"),
-    ErrorExample(400, "UnrecognizedClientException", .denied, "eu-west-1 is the right one"),
+    ErrorExample(400, "AuthFailure", .denied, "region eu-west-1 is enabled"),
+    ErrorExample(400, "InvalidClientTokenId", .denied, "region eu-west-1 is enabled"),
+    ErrorExample(400, "UnrecognizedClientException", .denied, "region eu-west-1 is enabled"),
     ErrorExample(400, "InvalidIdentityToken", .denied, "allow some:Action"),
     ErrorExample(400, "UnauthorizedOperation", .denied, "allow some:Action"),
     ErrorExample(400, "AccessDeniedException", .denied, "allow some:Action"),
@@ -87,7 +87,7 @@ struct AWSErrorTests {
   }
 
   @Test(
-    "If a temporary access key may have expired, the remedy also says to renew it",
+    "If a temporary access key may have expired, the remedy says so",
     arguments: [
       ("AuthFailure", "t", true), ("RequestExpired", "t", true), ("RequestTimeTooSkewed", "t", false),
       ("InvalidClientTokenId", "t", false), ("AuthFailure", nil, false), ("RequestExpired", nil, false),
@@ -95,7 +95,7 @@ struct AWSErrorTests {
   func expiredSession(code: String, sessionToken: String?, mayHaveExpired: Bool) throws {
     let classification = try #require(
       try classify(.test(400, Format.ec2.body(code)), from: Self.accessKey(sessionToken: sessionToken)))
-    #expect(classification.remedy.contains("renew the access key") == mayHaveExpired, "\(classification.remedy)")
+    #expect(classification.remedy.contains("may also have expired") == mayHaveExpired, "\(classification.remedy)")
   }
 
   @Test(

@@ -45,7 +45,7 @@ struct AWSMetadataTests {
     }
     let error = try #require(await ProviderLookup().failure(Self.entry, transport))
     #expect(error.code == .unreachable)
-    #expect(error.message.contains("cannot determine the region"))
+    #expect(error.cause.hasPrefix("no region is set"))
     #expect(error.remedy.hasPrefix("add region=… to the entry"))
     #expect(!error.remedy.contains("hop limit"))
     // One request for a token (IMDSv2), and one without a token (IMDSv1).
@@ -63,7 +63,7 @@ struct AWSMetadataTests {
     let transport = FakeAWS.transport(metadata: FakeEC2Metadata(role: nil))
     let error = try #require(await ProviderLookup().failure(Self.entry, transport))
     #expect(error.code == .noCredentials)
-    #expect(error.remedy.contains("the instance's role: the instance has no role"))
+    #expect(error.message.contains("the instance's role: the instance has no role"))
   }
 
   @Test(

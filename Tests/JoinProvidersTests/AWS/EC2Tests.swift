@@ -104,7 +104,7 @@ struct EC2Tests {
     #expect([try read([Array(response.utf8)], filter("")).page].addresses == ["10.0.0.5"])
     let transport = ScriptedTransport(.text(200, response))
     let report = try await ProviderLookup().report("provider=aws region=eu-west-1 filter.a=b \(Self.key)", transport)
-    #expect(report.defaults.advice(for: .noAnswer).hasSuffix("another, such as 10.0.1.5") == hasOthers)
+    #expect(report.alternatives.advice(for: .noAnswer).hasSuffix("another, such as 10.0.1.5") == hasOthers)
   }
 
   /// Returns the XML of a network interface with IPv6 addresses. An asterisk marks the primary address.

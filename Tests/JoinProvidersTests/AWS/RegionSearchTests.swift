@@ -62,8 +62,8 @@ struct RegionSearchTests {
       FakeAWS.error(403, request.url.contains("eu-test-2") ? "OptInRequired" : "UnauthorizedOperation")
     }
     let error = try #require(try await lookUp("regions=eu-test-1,eu-test-2,eu-test-3", transport).error)
-    #expect(error.message.hasPrefix("cannot search eu-test-2: the account cannot use region eu-test-2"))
-    #expect(error.message.contains("or correct region=; cannot search eu-test-1, eu-test-3: "))
+    #expect(error.cause.hasPrefix("cannot search eu-test-1, eu-test-3: "))
+    #expect(error.notes.map { $0.hasPrefix("cannot search eu-test-2: ") && $0.hasSuffix("correct region=") } == [true])
     #expect(error.remedy.hasPrefix("allow ec2:DescribeInstances"))
   }
 

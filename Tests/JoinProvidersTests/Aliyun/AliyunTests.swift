@@ -42,7 +42,7 @@ struct AliyunTests {
     }
     let entry = "\(Self.entryWithKey) \(options)"
     #expect(try await ProviderLookup().run(entry, transport).addresses == (1...3).map { "\(network)\($0)" })
-    let advice = try await ProviderLookup().report(entry, transport).defaults.advice(for: .noAnswer)
+    let advice = try await ProviderLookup().report(entry, transport).alternatives.advice(for: .noAnswer)
     #expect(advice.contains("addr_type=public_v4 gives 203.0.113.1") == (network == "10.0.0."))
   }
 
@@ -181,12 +181,12 @@ struct AliyunTests {
     }
     let error = try #require(await ProviderLookup().failure(FakeAliyun.entry, transport))
     #expect(error.code == .noCredentials)
-    #expect(error.remedy.contains("ALIBABA_CLOUD_ACCESS_KEY_ID is not set"))
-    #expect(error.remedy.contains("the metadata service of ECS does not answer"))
+    #expect(error.message.contains("ALIBABA_CLOUD_ACCESS_KEY_ID is not set"))
+    #expect(error.message.contains("the metadata service of ECS does not answer"))
     let requestCount = transport.requests.count
 
     let lookup = ProviderLookup(environment: ["ALIBABA_CLOUD_ECS_METADATA_DISABLED": "true"])
-    #expect(await lookup.failure(FakeAliyun.entry, transport)?.remedy.contains("_DISABLED is true") == true)
+    #expect(await lookup.failure(FakeAliyun.entry, transport)?.message.contains("_DISABLED is true") == true)
     #expect(transport.requests.count == requestCount)
   }
 
@@ -237,7 +237,7 @@ struct AliyunTests {
     ErrorExample(403, "Forbidden.RAM", .denied, "ecs:DescribeInstances"),
     ErrorExample(404, "InvalidRegionId.NotFound", .configuration, "region="),
     ErrorExample(400, "MissingParameter.Tag", .configuration, "tag_key="),
-    ErrorExample(400, "InvalidNextToken", .configuration, "tries again"),
+    ErrorExample(400, "InvalidNextToken", .configuration, "if this persists"),
     ErrorExample(400, "Throttling", .throttled, "if this persists", isTransient: true),
     ErrorExample(400, "Throttling.User", .throttled, "if this persists", isTransient: true),
     ErrorExample(503, "Throttling.Api", .throttled, "if this persists", isTransient: true),

@@ -149,7 +149,7 @@ struct AzureCredentialTests {
       "AZURE_CLIENT_CERTIFICATE_PATH is not set",
       "AZURE_FEDERATED_TOKEN_FILE is not set", "the managed identity: no response from 169.254.169.254",
     ] {
-      #expect(error.remedy.contains(reason), "\(error)")
+      #expect(error.message.contains(reason), "\(error)")
     }
     #expect(error.remedy.contains("secret_access_key="))
     // This machine may not be in Azure, so the first request has short timeouts and is not repeated.
@@ -306,7 +306,7 @@ struct AzureCredentialTests {
     lookup.files.fail(Self.arcKeyPath, reason)
     let error = try #require(await lookup.failure(FakeAzure.entry, arcTransport()))
     #expect(error.code == .noCredentials)
-    #expect(error.remedy.contains("cannot read the key of the Azure Arc agent"), "\(error)")
+    #expect(error.message.contains("cannot read the key of the Azure Arc agent"), "\(error)")
     #expect(error.remedy.contains("the group himds") == (reason == .denied))
   }
 }

@@ -73,7 +73,7 @@ import Testing
       ("gce", "tag_value=other", "tag_value means a network tag"),
       ("gce", "tag.team=a", "the entry means a label"),
       ("gce", "tag_key=team tag_value=a", "the entry means a label"),
-      ("azure", "tag.team=a", "must be on the network interface: tag_on=both"),
+      ("azure", "tag.team=a", "the spelling and case of the tag"),
       ("oci", "tag.team=a", "defined tag as NAMESPACE.KEY"),
       ("triton", "tag.team=a", "a tag, not metadata"),
       ("aws-ecs", "tag.team=a", "propagateTags"),

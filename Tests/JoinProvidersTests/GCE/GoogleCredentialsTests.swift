@@ -90,7 +90,7 @@ struct GoogleCredentialsTests {
       "it has no credentials_file", "GOOGLE_APPLICATION_CREDENTIALS is not set", "\(Self.gcloudFile) does not exist",
       instanceReason,
     ] {
-      #expect(error.remedy.contains(reason), "\(error)")
+      #expect(error.message.contains(reason), "\(error)")
     }
     #expect(error.remedy.contains("credentials_file=…"))
   }

@@ -64,8 +64,8 @@ import Testing
   func noSource() async throws {
     let error = try #require(await lookup([:], [:]).failure(Self.entry))
     #expect(error.code == .noCredentials)
-    #expect(error.remedy.contains("KUBERNETES_SERVICE_HOST is not set"), "\(error)")
-    #expect(error.remedy.contains("/h/.kube/config does not exist"), "\(error)")
+    #expect(error.message.contains("KUBERNETES_SERVICE_HOST is not set"), "\(error)")
+    #expect(error.message.contains("/h/.kube/config does not exist"), "\(error)")
     #expect(error.remedy.contains("service account token"))
   }
 

@@ -73,7 +73,7 @@ struct KubernetesRemedyTests {
     let lookup = FakeKubernetes.lookupInPod
     lookup.files.fail("\(Self.folder)/\(name)", .denied)
     let error = try #require(await lookup.failure(Self.entry, failing(.tls, .untrustedIssuer)))
-    #expect(error.remedy.contains("\(name) cannot be read by this user; let this user read the file"), "\(error)")
+    #expect("\(error.briefExplanation)".contains("\(name) cannot be read by this user; let this user"), "\(error)")
   }
 
   @Test(

@@ -196,7 +196,7 @@ import Testing
 
   static let errors = [
     ErrorExample(401, "Unauthorized", .denied, "contains a current token"),
-    ErrorExample(403, "Forbidden", .denied, "add namespace= to search only one namespace, or add a ClusterRole"),
+    ErrorExample(403, "Forbidden", .denied, "add a Role that allows list on pods in namespace default"),
     ErrorExample(400, "BadRequest", .configuration, "correct label_selector"),
     ErrorExample(422, "Invalid", .configuration, "correct label_selector"),
     ErrorExample(429, "TooManyRequests", .throttled, "if this persists"),

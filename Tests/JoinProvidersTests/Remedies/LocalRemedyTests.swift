@@ -109,11 +109,12 @@ import Testing
   @Test(
     "The remedy for a multicast query that cannot be sent follows the system's error",
     arguments: [
-      ("Network is unreachable", "network interfaces"), ("Operation not permitted", "firewall"),
-      ("Too many open files", "limit of open files"),
-    ])
-  func multicast(cause: String, remedy: String) async {
-    let lookup = ProviderLookup(dns: ScriptedDNSClient(failure: .failed("cannot send multicast queries: \(cause)")))
+      (.notSent("Network is unreachable", isForbidden: false), "network interfaces"),
+      (.notSent("Operation not permitted", isForbidden: true), "firewall"),
+      (.shortage(.descriptors), "limit of open files"),
+    ] as [(NameResolutionError.Reason, String)])
+  func multicast(reason: NameResolutionError.Reason, remedy: String) async {
+    let lookup = ProviderLookup(dns: ScriptedDNSClient(failure: reason))
     #expect(await lookup.failure("provider=mdns service=_dkron._tcp")?.remedy.contains(remedy) == true)
   }
 }

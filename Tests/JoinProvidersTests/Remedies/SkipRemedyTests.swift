@@ -27,7 +27,7 @@ import Testing
       ),
       ("linode api_token=canary region=us-west", linode, "correct region="),
       ("linode api_token=canary addr_type=vpc_v4", linode, "attach the members to a VPC"),
-      ("linode api_token=canary", linode, "addresses in VPCs are not read: vpc=true gives them"),
+      ("linode api_token=canary", linode, "vpc=true reads addresses in VPCs too; addresses in VLANs are never read"),
       ("hcloud api_token=canary location=hel1", hetzner, "correct location="),
       ("hcloud api_token=canary network=2", hetzner, "correct network="),
       ("packet auth_token=canary project=p facility=ny5", packet, "correct facility="),

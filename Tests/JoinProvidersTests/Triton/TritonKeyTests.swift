@@ -110,7 +110,7 @@ import Testing
         agentReason, "~/.ssh/id_ed25519: the private key is encrypted", "~/.ssh/id_ecdsa: it does not exist",
         "~/.ssh/id_rsa: the key has the fingerprint \(Self.ed25519Fingerprint), which differs from key_id",
       ] {
-        #expect(error.remedy.contains(reason), "\(error)")
+        #expect(error.message.contains(reason), "\(error)")
       }
       #expect(error.remedy.contains("ssh-add"))
     }

@@ -10,7 +10,7 @@ import Testing
       ("InvalidLogin", DiscoveryError.Code.denied, "check the password and the user with its domain"),
       ("NotAuthenticated", .denied, "what ends the sessions"),
       ("NoPermission", .denied, "give user dkron@vsphere.local the role Read-only"),
-      ("ManagedObjectNotFound", .badResponse, "tries again"),
+      ("ManagedObjectNotFound", .badResponse, "if this persists"),
       ("InvalidProperty", .badResponse, "version 6.5"),
       ("InvalidArgument", .badResponse, "version 6.5"),
       ("SystemError", .serverFault, "if this persists"),

@@ -57,8 +57,7 @@ struct DNSStubResolverTests {
         let records = try await Self.records("db.example", .a, configuration: configuration)
         #expect(records.map(\.content) == [.address(try #require(IPAddress("10.0.0.1")))])
       }
-      let error = NameResolutionError(
-        name: "db.example", reason: .failed("the name server \(refusing) answered with REFUSED"))
+      let error = NameResolutionError(name: "db.example", reason: .rejected(by: refusing, code: "REFUSED"))
       await #expect(throws: error) { try await Self.records("db.example", .a, from: refusing) }
     }
   }

@@ -22,7 +22,7 @@ struct LongAnswerTests {
     var isPartial: Bool = false
   }
 
-  private static let emptyError: String = "db: the answer is too long for UDP, and TCP has failed"
+  private static let emptyError: String = "the answer is too long for UDP, and TCP has failed"
 
   /// Returns as many records of `db.a.example` as fit into a response. `db.b.example` has one record of each type.
   private static func response(to query: [UInt8], _ example: Example) -> [UInt8] {
@@ -72,7 +72,7 @@ struct LongAnswerTests {
       Example(testDescription: "TCP refused", found: 75, isPartial: true),
       Example(testDescription: "TCP prohibited, which reads as no such name", count: 40, failure: .notFound, found: 40),
       Example(testDescription: "no part arrives", sendsNoPart: true, found: 0, error: emptyError, isPartial: true),
-      Example(testDescription: "a short answer", count: 3, found: 0, error: "db: try again"),
+      Example(testDescription: "a short answer", count: 3, found: 0, error: "try again"),
     ])
   func hostName(example: Example) async throws {
     try await Self.withServer(example) { dns, warning in
@@ -99,7 +99,7 @@ struct LongAnswerTests {
       let error = await #expect(throws: NameResolutionError.self) {
         try await resolver.addresses(of: "db", family: nil, timeout: .seconds(600))
       }
-      #expect(error?.description.hasPrefix("db has no address on this machine, although there is one at") == true)
+      #expect(error?.description.hasPrefix("db: no address on this machine, although there is one at") == true)
       #expect(error?.remedy.hasSuffix("/etc/nsswitch.conf") == true)
     }
   }
@@ -111,7 +111,7 @@ struct LongAnswerTests {
       let files = InMemoryFiles(["/etc/resolv.conf": "options timeout:1 attempts:1\nnameserver \(server)"])
       let fallback = LongAnswerFallback(dns: DNSStubResolver(files: files), clock: ManualClock())
       let outcome = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(600)) {
-        .failure(SystemResolver.serverFailure)
+        .failure(.serverFailure)
       }
       #expect(outcome.answer == .failure(.failed("the name server \(server) did not answer in time")))
     }
@@ -157,7 +157,7 @@ struct LongAnswerTests {
           let records: [DNSRecord] = try await dns.records(for: question, from: nil, timeout: .seconds(60))
           #expect(records.count == example.found)
         } catch {
-          #expect("\(error)" == example.error)
+          #expect("\(error)" == example.error.map { "db: \($0)" })
         }
       }
       #expect(warnings.current == (example.isPartial ? [warning] : []))

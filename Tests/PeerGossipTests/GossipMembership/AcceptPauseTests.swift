@@ -1,6 +1,7 @@
 import Glibc
 import JoinTestKit
 import LocalSystem
+import Logging
 import NIOCore
 import NIOPosix
 import Testing
@@ -9,19 +10,19 @@ import Testing
 struct AcceptPauseTests {
   @Test("It pauses, warns once, and then accepts again")
   func pause() async throws {
-    let causes = AwaitableValue<[String]>([])
+    let log = LogCapture()
     let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .bind(host: "127.0.0.1", port: 0).get()
     defer { channel.close(promise: nil) }
     let readsAfterError = try await channel.eventLoop.flatSubmit {
       channel.eventLoop.makeCompletedFuture {
-        try channel.pipeline.syncOperations.addHandler(AcceptPause { _, cause in causes.change { $0.append(cause) } })
+        try channel.pipeline.syncOperations.addHandler(AcceptPause(logger: log.logger))
         for _ in 1...2 { channel.pipeline.fireErrorCaught(IOError(errnoCode: EMFILE, reason: "accept")) }
         return try channel.syncOptions?.getOption(.autoRead)
       }
     }.get()
     #expect(readsAfterError == false)
-    #expect(causes.current == [Shortage.descriptors.cause])
+    #expect(log.texts(.warning).map { $0.contains(Shortage.descriptors.cause) } == [true])
     try await eventually("the socket accepts again") { try await channel.getOption(.autoRead).get() }
   }
 }

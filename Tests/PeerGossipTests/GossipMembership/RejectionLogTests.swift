@@ -35,7 +35,7 @@ struct RejectionLogTests {
     let logs = LogCapture()
     let log = RejectionLog(logger: logs.logger) { .zero }
     log.note(.noKey, from: PeerAddress(.loopbackV4, port: 49152), isIncoming: true)
-    #expect(logs.texts(.warning).first?.hasSuffix(" from=127.0.0.1") == true)
+    #expect(logs.texts(.warning).first?.contains(" from=127.0.0.1 ") == true)
   }
 
   @Test("Every cause has a message and a remedy", arguments: EnvelopeError.allCases)

@@ -1,11 +1,11 @@
 import Glibc
 import JoinDrivers
-import NIOCore
+import JoinTestKit
 import Testing
 
 @Suite("Errors of sockets")
 struct SocketFailureTests {
-  private func reason(_ code: Int32) -> String { SocketFailure.reason(of: IOError(errnoCode: code, reason: "")) }
+  private func reason(_ code: Int32) -> String { SocketFailure(errno: code).cause }
 
   @Test("Each error of the system has its own words")
   func reasons() {
@@ -22,7 +22,7 @@ struct SocketFailureTests {
       (EMFILE, "raise the limit of open files (ulimit -n, LimitNOFILE=)"),
     ])
   func connect(code: Int32, remedy: String) {
-    #expect(SocketFailure.remedy(for: reason(code), ifRemote: "start it") == remedy)
+    #expect(SocketFailure(errno: code).remedy(ifRemote: "start it") == remedy)
   }
 
   @Test(
@@ -32,8 +32,8 @@ struct SocketFailureTests {
       (EADDRNOTAVAIL, 8946, "set bind-addr to an address of this machine"),
       (EACCES, 80, "set bind-addr to a port above 1023"), (EACCES, 8946, "check the security policy of this machine"),
       (ENOMEM, 8946, ""),
-    ] as [(Int32, UInt16, String)])
-  func bind(code: Int32, port: UInt16, remedy: String) {
-    #expect(SocketFailure.bindRemedy(for: IOError(errnoCode: code, reason: ""), port: port) == remedy)
+    ] as [(Int32, Int, String)])
+  func bind(code: Int32, port: Int, remedy: String) {
+    #expect(SocketFailure(errno: code).bindRemedy(port: port) == remedy)
   }
 }

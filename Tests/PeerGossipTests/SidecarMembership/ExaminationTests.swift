@@ -1,3 +1,5 @@
+import Glibc
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
@@ -50,9 +52,9 @@ struct ExaminationTests {
     Fault(.noState, "does not send its members") { $0?.lostRequests = [2, 3] },
     Fault(.refused, "start the node there") { $0 = nil },
     Fault(.timedOut, "open the port in firewalls") { $0?.failure = .timedOut },
-    Fault(.unreachable, "firewall") { $0?.failure = .unreachable("no route to the host") },
-    Fault(.noGossip, "another program takes the gossip port 8946") { $0?.failure = .silent },
-    Fault(.noGossip, "same cluster label") { $0?.failure = .closed },
+    Fault(.unreachable, "firewall") { $0?.failure = .unreachable(SocketFailure(errno: EHOSTUNREACH)) },
+    Fault(.noGossip, "the node there hangs") { $0?.failure = .silent },
+    Fault(.noGossip, "its cluster-label differs") { $0?.failure = .closed },
     Fault(.noGossip, "it is HTTP") {
       $0?.failure = .silent; $0?.isWebServer = true
     },
@@ -139,7 +141,7 @@ struct ExaminationTests {
   func datacenter() async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.consul()), members(2...2, Tags.consul(dc: "west")))
     let faults = try await examine([2], in: network, asSidecar: true).seeds[0].faults
-    #expect(faults == [SeedFault(.otherDatacenter(own: "east", seed: "west"), side: "Consul")])
+    #expect(faults == [JoinObstacle.otherDatacenter(own: "east", seed: "west").fault(side: "Consul")])
   }
 
   /// Returns the faults of the tested members by name, beside the program at host 1. No RPC port is open.
@@ -198,16 +200,12 @@ struct ExaminationTests {
   @Test(
     "The remedy for a failed ping has only what its cause supports",
     arguments: [
+      (.silent, "connected, but no answer in time; use the seed's gossip port, usually 8946"),
       (
-        .silent,
-        "connected, but no answer in time; restart the node there if it hangs; otherwise use the seed's gossip "
-          + "port, usually 8946"
-      ),
-      (
-        .unreachable("no file descriptor is free"),
+        .unreachable(SocketFailure(errno: EMFILE)),
         "no file descriptor is free; raise the limit of open files (ulimit -n, LimitNOFILE=)"
       ),
-      (.unreachable("the system says: No buffer space available"), "the system says: No buffer space available"),
+      (.unreachable(SocketFailure(errno: ENOBUFS)), "the system says: No buffer space available"),
     ] as [(StreamRequest.Failure, String)])
   func failedPing(failure: StreamRequest.Failure, message: String) {
     let keys = ProgramKeys(ring: nil, origin: .setting(""))

@@ -1,3 +1,5 @@
+import Glibc
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
@@ -20,7 +22,7 @@ struct FollowingTests {
     "A worker follows only if another node answers at the address of its server",
     arguments: [
       (nil, false), (FakeNode(.init("other", at: 2)), true), (node(failing: .timedOut), false),
-      (node(failing: .unreachable("no route to the host")), false), (node(failing: .silent), false),
+      (node(failing: .unreachable(SocketFailure(errno: EHOSTUNREACH))), false), (node(failing: .silent), false),
       (node(failing: .closed), false), (node(failing: .otherKey), false),
     ] as [(FakeNode?, Bool)])
   func evidence(atOldAddress: FakeNode?, follows: Bool) async throws {

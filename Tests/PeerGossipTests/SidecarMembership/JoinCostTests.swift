@@ -23,7 +23,7 @@ struct JoinCostTests {
     #expect(states(network) == count && (2...4).count(where: network.isJoined) == 1)
   }
 
-  private func joined(_ name: String) -> SeedOutcome.Result { .joined(name: name) }
+  private func joined(_ name: String) -> DialResult { .joined(name: name) }
 
   @Test("Servers that have waited for a silent seed are not all read again")
   func afterWait() async throws {

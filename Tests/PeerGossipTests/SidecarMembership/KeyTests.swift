@@ -74,13 +74,11 @@ struct KeyTests {
 
   @Test(
     "The remedy for a silent port names gossip over TLS only if the program may be an Alertmanager",
-    arguments: [(Product.dkron, false, false), (.serf, true, false), (.memberlist, true, true)])
-  func silentPort(product: Product, forProgram: Bool, forSeed: Bool) {
+    arguments: [(Product.dkron, false), (.serf, true), (.memberlist, true)])
+  func silentPort(product: Product, forProgram: Bool) {
     let keys = ProgramKeys(ring: nil, origin: .setting(""))
     let remedy = StreamRequest.Failure.silent.error(of: product, at: .host(1), keys: keys).remedy
     #expect(remedy.contains("gossip over TLS") == forProgram)
-    let seedRemedy = StreamRequest.Failure.silenceRemedy(at: GossipPort(1, own: nil), beside: product)
-    #expect(seedRemedy.contains("gossip over TLS") == forSeed)
   }
 
   @Test(

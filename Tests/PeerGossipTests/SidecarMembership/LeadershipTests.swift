@@ -112,12 +112,12 @@ struct LeadershipTests {
   @Test("Each state has its words, and its first problem", arguments: cases)
   func decision(_ state: Case) {
     let leadership = Leadership(ServerGroup.all(in: Self.view(state.nodes))[0], answers: state.answers)
-    let findings = leadership.findings(LocalFacts(program: "dkron"))
+    let findings = leadership.findings(LocalFacts())
     let result = findings.first.map {
       $0.severity == .problem ? "\($0.kind.rawValue) \($0.delay.components.seconds)" : "warning"
     }
     #expect(result == state.result)
-    let text = (findings.map(\.message) + [leadership.summary(program: "dkron")]).joined()
+    let text = (findings.map(\.message) + [leadership.summary]).joined()
     #expect(text.contains(state.testDescription))
     #expect(!text.contains("dkron join"))
   }
@@ -177,6 +177,6 @@ struct LeadershipTests {
 
 extension Leadership {
   fileprivate var problemKinds: [Finding.Kind] {
-    findings(LocalFacts(program: "")).filter { $0.severity == .problem }.map(\.kind)
+    findings(LocalFacts()).filter { $0.severity == .problem }.map(\.kind)
   }
 }

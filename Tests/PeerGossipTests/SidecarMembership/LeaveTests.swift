@@ -208,7 +208,7 @@ struct LeaveTests {
     let record = try #require(network[3]?.received.last?.nodes.last)
     #expect(record.name == "n4" && record.state == .left && record.address == .host(4))
     #expect(MemberTags.decode(record.meta)["server"] == "true")
-    #expect(network.log.texts(.warning).contains { $0.contains("votes were not checked") } != hasVotes)
+    #expect(network.log.texts(.warning).contains { $0.contains("the votes, which could not be read") } != hasVotes)
   }
 
   @Test("A restarted sidecar counts a replacement that joins before it has read the saved roles")
@@ -327,12 +327,13 @@ struct LeaveTests {
     Objection(testDescription: "only 2 of 3 expected servers", nodes: live[..<2] + dead),
     Objection(
       testDescription: "only 2 of 3 expected", nodes: live[..<2] + dead + members(5...5, Tags.dkron(region: "west"))),
-    Objection(testDescription: "only 3 of 6 servers are alive;", nodes: live + members(4...6, Tags.dkron(), .dead)),
+    Objection(
+      testDescription: "only 3 of 6 servers are alive hint=", nodes: live + members(4...6, Tags.dkron(), .dead)),
     Objection(testDescription: "only 3 of 6 servers are alive, if", unknown: ["a", "b"]),
     Objection(
       testDescription: "no live server has the tag expect", nodes: members(1...3, Tags.dkron(expect: nil)) + dead),
     Objection(
-      testDescription: "this node has not seen a server with a new name replace it; if it is gone for good, use force-",
+      testDescription: "this node has not seen a server with a new name replace it hint=if it is gone for good",
       replacements: []),
     Objection(testDescription: "the entries still find it", found: [1, 2, 3, 4], lookups: 8),
     Objection(testDescription: "the entries do not find the live server 'n2'", found: [1, 3], lookups: 8),
@@ -345,7 +346,7 @@ struct LeaveTests {
     try await removing(network, found: objection.found, replacements: objection.replacements) { try await $0(300) }
     #expect(network[1]?.leaves == [] && lookups.current == objection.lookups)
     #expect(
-      network.log.texts(.warning).map { $0.hasPrefix("dead server kept | \(objection.testDescription)") } == [true])
+      network.log.texts(.warning).map { $0.hasPrefix("dead server kept cause=\(objection.testDescription)") } == [true])
   }
 
   @Test(

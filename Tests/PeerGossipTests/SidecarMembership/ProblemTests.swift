@@ -40,7 +40,7 @@ struct ProblemTests {
     let network = FakeNetwork([1: FakeNode(cluster[0], Array(cluster[1...])).withSerf(left: left)])
     try await network.pass(seconds: 1)
     let problem = ServerGroup.all(in: try #require(await network.sidecar.view))
-      .flatMap { Leadership($0).findings(LocalFacts(program: "dkron")) }.first { $0.severity == .problem }
+      .flatMap { Leadership($0).findings(LocalFacts()) }.first { $0.severity == .problem }
     #expect(problem?.delay == expected.map { .seconds($0.seconds) })
     #expect(problem?.message.contains(expected?.text ?? "") != false, "\(String(describing: problem))")
   }

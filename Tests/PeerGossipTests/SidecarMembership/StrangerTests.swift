@@ -103,12 +103,13 @@ struct StrangerTests {
   @Test("The reason names the servers of both clusters, in the same words for each seed")
   func reason() async {
     let network = FakeNetwork(clusters: Self.blue, members(11...15, Tags.dkron()))
-    let reason =
+    let cause =
       "two clusters: this one has the Dkron servers n1@10.0.0.1:8946, n2@10.0.0.2:8946, n3@10.0.0.3:8946, and the other "
-      + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more; correct the entries, or merge them "
-      + "on purpose with 'dkron join --merge 10.0.0.11:8946', at the risk of their data; to move only a node, stop it, "
-      + "force-leave it in its cluster, and give it entries that find only the other one"
-    #expect(await network.join(12, 15) == [.otherCluster(reason: reason), .otherCluster(reason: reason)])
+      + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more"
+    let remedy =
+      "correct the entries, or merge them on purpose with 'dkron join --merge 10.0.0.11:8946', at the risk of their data"
+    let result = SeedOutcome.Result.otherCluster(reason: "\(cause); \(remedy)")
+    #expect(await network.join(12, 15) == [result, result])
   }
 
   static let oneCluster = [

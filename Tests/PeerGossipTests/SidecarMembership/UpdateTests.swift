@@ -87,7 +87,7 @@ struct UpdateTests {
       throw MembershipError(.configuration, "the file is invalid", remedy: "correct it")
     }
     try await network.pass(seconds: 62)
-    #expect(network.log.texts(.warning).map { $0.hasSuffix("refused, and the file is invalid; correct it") } == [true])
+    #expect(network.log.texts(.warning).map { $0.contains("refused, and the file is invalid") } == [true])
     try await network.pass(seconds: 1) { $0[1] = Self.program() }
     #expect(try await network.sidecar.members().count == 1)
   }

@@ -158,7 +158,7 @@ struct WaitingTests {
     try await network.pass(seconds: 600) { $0[2]?.failure = .refused }
     // One read before the failure, 15 joins, and 20 tests whether it answers over TCP.
     #expect(network[2]?.requests == 36)
-    #expect(network.log.texts(.warning).map { $0.hasPrefix("join incomplete | ") } == [true])
+    #expect(network.log.texts(.warning).map { $0.hasPrefix("join incomplete ") } == [true])
     try await network.pass(seconds: 64) { $0[2]?.failure = nil }
     #expect(network[1]?.intents.count == 1)
   }

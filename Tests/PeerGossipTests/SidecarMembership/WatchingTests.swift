@@ -1,3 +1,5 @@
+import Glibc
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
@@ -20,7 +22,7 @@ struct WatchingTests {
     arguments: [
       (.silent, "see its log, and restart it if it hangs"),
       (.closed, "see its log; if it has restarted with another label, set cluster-label to that"),
-      (.unreachable("no file descriptor is free"), "raise the limit of open files (ulimit -n, LimitNOFILE=)"),
+      (.unreachable(SocketFailure(errno: EMFILE)), "raise the limit of open files (ulimit -n, LimitNOFILE=)"),
     ] as [(StreamRequest.Failure, String)])
   func frozen(failure: StreamRequest.Failure, remedy: String) async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.dkron()))

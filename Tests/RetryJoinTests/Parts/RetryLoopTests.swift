@@ -85,7 +85,7 @@ struct RetryLoopTests {
     var loop = started(RetryJoinConfiguration(maxAttempts: 1, deadline: .seconds(10)))
     loop.join()
     #expect(loop.reload(loop.configuration, hasEntries: true, hold: nil, at: .at(1)) == [])
-    #expect(loop.loseAllMembers(hold: nil, at: .at(2)) == [.warn("all other members lost | joining again"), .search])
+    #expect(loop.loseAllMembers(hold: nil, at: .at(2)) == [.warn(.allMembersLost), .search])
     _ = loop.endAttempt(Loop.Progress(), at: .at(3), using: &random)
     #expect(!loop.hasGivenUp)
     #expect(loop.timers[.deadline] == nil)

@@ -12,7 +12,7 @@ struct SearchTests {
   private var random = SeededGenerator(seed: 1)
 
   init() {
-    _ = search.beginAttempt(at: .at(0))
+    _ = search.beginAttempt(entryBackoff: nil, limit: .seconds(30), random: random, at: .at(0))
     search.update(.sample, for: .attempt, at: .at(0))
   }
 
@@ -25,7 +25,10 @@ struct SearchTests {
   mutating func slowLookup() {
     #expect(finishLookup(of: 0) == [])
     #expect(search.needsSavedPeers)
-    #expect(search.beginAttempt(at: .at(30)) == [.askLocal, .startLookup(0)])
+    #expect(
+      search.beginAttempt(entryBackoff: nil, limit: .seconds(30), random: random, at: .at(30)) == [
+        .askLocal, .startLookup(0),
+      ])
   }
 
   @Test("Failed lookups ask for the saved peers once, and leave the node not alone")
@@ -45,6 +48,6 @@ struct SearchTests {
   mutating func memory(hasFile: Bool) {
     if hasFile { search.restore(ClusterMemory()) }
     search.observe(Census(local: .server(1), others: LiveMembers(among: [.worker(2)])), at: .at(3))
-    #expect(search.timers(for: .attempt).next?.at == (hasFile ? .at(3) : nil))
+    #expect(search.timers(for: .attempt)[.save] == (hasFile ? .at(3) : nil))
   }
 }

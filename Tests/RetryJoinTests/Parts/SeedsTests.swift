@@ -26,9 +26,9 @@ struct SeedsTests {
   }
 
   private mutating func finish(
-    _ result: SeedOutcome.Result, _ verdict: JoinVerdict? = nil, for goal: SearchGoal = .attempt
+    _ result: DialResult, _ verdict: JoinVerdict? = nil, for goal: SearchGoal = .attempt
   ) {
-    _ = seeds.finishDial(SeedOutcome(seed: seed, result: result), verdict, for: goal, at: .at(0), using: &random)
+    _ = seeds.finishDial(SeedOutcome(seed, result), verdict, for: goal, at: .at(0), using: &random)
   }
 
   @Test("A seed of two entries is dialed once, and counts for both")
@@ -45,7 +45,7 @@ struct SeedsTests {
     _ = find()
     finish(.failed(reason: "starting"), JoinVerdict(.wait(.startingDkron)))
     #expect(seeds.timers.next?.timer == .redial)
-    seeds.beginAttempt(keepingSeedsOf: [], at: .at(1))
+    seeds.beginAttempt(running: [], skipping: [], probes: false, at: .at(1))
     #expect(find(at: 1) == [.dial([seed])])
     #expect(seeds.fire(.redial, for: .attempt, at: .at(1), using: &random) == [])
     #expect(seeds.timers[.redial] == .at(1.25))
@@ -66,7 +66,7 @@ struct SeedsTests {
 
   @Test("A rejoin check skips a seed that was tried lately", arguments: [(9.0, false), (10, true)])
   mutating func triedLately(seconds: Double, isDialed: Bool) {
-    seeds.keepResult(SeedOutcome(seed: seed, result: .refused), nil, until: .at(10))
+    seeds.keepResult(SeedOutcome(seed, .refused), nil, until: .at(10))
     seeds.beginCheck(probingUntil: nil, at: .at(seconds))
     #expect(find(for: Self.check, at: seconds) == (isDialed ? [.dial([seed])] : []))
   }
@@ -82,7 +82,7 @@ struct SeedsTests {
     _ = find()
     var verdict = JoinVerdict(.wait(.unreadSeeds))
     verdict.pause = .seconds(10)
-    let isPutBack = seeds.putBack(SeedOutcome(seed: seed, result: .notNeeded), verdict, for: .attempt, at: .at(0))
+    let isPutBack = seeds.putBack(SeedOutcome(seed, .notNeeded), verdict, for: .attempt, at: .at(0))
     #expect(isPutBack)
     #expect(seeds.settle(for: .attempt, expectsSeeds: true, at: .at(9)) == [])
     #expect(seeds.timers.next?.at == .at(10))

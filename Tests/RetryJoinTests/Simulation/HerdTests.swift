@@ -35,8 +35,7 @@ struct HerdTests {
     herd.run(for: .seconds(600))
     for node in 0..<100 {
       #expect(herd.lookups.count { $0.node == node } == 2)
-      #expect(herd.nodes[node].warnings.count == 1)
-      #expect(herd.nodes[node].warnings.first?.contains("check the key") == true)
+      #expect(herd.nodes[node].warnings.map { if case .lookupsPaused = $0 { true } else { false } } == [true])
     }
   }
 

@@ -28,7 +28,7 @@ struct LoopSimulation {
     /// Whether an event that updates the node's members is in the queue.
     var isUpdateQueued = false
     var dialed: [HostPort] = []
-    var warnings: [String] = []
+    var warnings: [LoopWarning] = []
   }
 
   private enum Event {
@@ -187,9 +187,9 @@ extension LoopSimulation {
       send(.local(LocalNode(joinPort: 8946, addresses: addresses)), to: node)
     case .startLookup(let entry): lookUp(entry, for: node)
     case .dial(let seeds): dial(seeds, from: node)
-    case .warn(let text): nodes[node].warnings.append(text)
+    case .warn(let warning): nodes[node].warnings.append(warning)
     case .readSavedPeers: send(.savedPeers([]), to: node)
-    case .report, .reportAwaited, .save, .giveUp, .probe: break
+    case .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .save, .giveUp, .probe: break
     }
   }
 
@@ -215,7 +215,7 @@ extension LoopSimulation {
       nodes[node].dialed.append(seed.endpoint)
       let owner = owners[seed.endpoint]
       var wait = random.duration(from: .milliseconds(1), to: .milliseconds(40))
-      let result: SeedOutcome.Result
+      let result: DialResult
       if let owner, nodes[owner].isRunning {
         if joined < Self.fanOut {
           joined += 1
@@ -230,7 +230,7 @@ extension LoopSimulation {
       } else {
         result = .refused
       }
-      send(.seedOutcome(SeedOutcome(seed: seed, result: result)), to: node, after: wait)
+      send(.seedOutcome(SeedOutcome(seed, result)), to: node, after: wait)
     }
   }
 

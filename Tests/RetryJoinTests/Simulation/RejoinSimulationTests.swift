@@ -42,7 +42,7 @@ struct RejoinSimulationTests {
     for index in old { cluster.crash(index) }
     #expect(cluster.runUntilOneCluster(within: cluster.detectionTime + .seconds(1)) != nil)
     #expect(cluster.nodes[node].cluster == cluster.nodes[4].cluster)
-    #expect(cluster.nodes[node].warnings == ["all other members lost | joining again"])
+    #expect(cluster.nodes[node].warnings == [.allMembersLost])
   }
 
   @Test(

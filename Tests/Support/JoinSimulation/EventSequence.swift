@@ -87,7 +87,7 @@ package struct EventSequence {
       digest.add(terms)
       let (outcome, verdict) = random.outcome(of: seeds[0])
       send(.seedOutcome(outcome, verdict))
-    case .report, .reportAwaited, .save, .warn, .giveUp: break
+    case .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .save, .warn, .giveUp: break
     }
   }
 
@@ -101,7 +101,7 @@ package struct EventSequence {
       case .askLocal, .readSavedPeers, .startLookup: open.append(action)
       case .dial(let seeds): open += seeds.map { .dial([$0]) }
       case .probe(let seeds): open += seeds.map { .probe([$0]) }
-      case .report, .reportAwaited, .save, .warn, .giveUp: break
+      case .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .save, .warn, .giveUp: break
       }
     }
     if !actions.isEmpty { digest.add((now, actions)) }

@@ -124,8 +124,8 @@ package struct LookupCount {
       return [.page(0, seeds), .lookupFinished(0, EntryReport(entry: "cloud", found: seeds.count))]
     case .askLocal: return [.local(LocalNode(joinPort: 8946, addresses: LocalAddresses(bound: member.endpoint)))]
     case .readSavedPeers: return [.savedPeers([])]
-    case .dial(let seeds): return seeds.map { .seedOutcome(SeedOutcome(seed: $0, result: .refused)) }
-    case .probe, .save, .warn, .report, .reportAwaited, .giveUp: return []
+    case .dial(let seeds): return seeds.map { .seedOutcome(SeedOutcome($0, .refused)) }
+    case .probe, .save, .warn, .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .giveUp: return []
     }
   }
 

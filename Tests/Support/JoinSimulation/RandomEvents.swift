@@ -99,17 +99,17 @@ struct RandomEvents {
 
   mutating func outcome(of seed: Seed) -> (SeedOutcome, JoinVerdict?) {
     if chance(joinRate) {
-      return (SeedOutcome(seed: seed, result: .joined(name: "peer")), chance(0.5) ? verdict(.join) : nil)
+      return (SeedOutcome(seed, .joined(name: "peer")), chance(0.5) ? verdict(.join) : nil)
     }
     if chance(obstacleRate) {
       let verdict = obstacle()
-      return (SeedOutcome(seed: seed, result: verdict.obstacle?.result() ?? .refused), verdict)
+      return (SeedOutcome(seed, verdict.obstacle?.result() ?? .refused), verdict)
     }
-    let results: [SeedOutcome.Result] = [
-      .refused, .refused, .refused, .timedOut, .timedOut, .notNeeded, .thisNode, .failed(reason: "reset"),
-      .otherCluster(reason: "another key"),
+    let results: [DialResult] = [
+      .refused, .refused, .refused, .timedOut, .timedOut, .notNeeded, .thisNode, .failed(.general("reset")),
+      .otherCluster(.otherCluster("another key")),
     ]
-    return (SeedOutcome(seed: seed, result: pick(results)), nil)
+    return (SeedOutcome(seed, pick(results)), nil)
   }
 
   private mutating func obstacle() -> JoinVerdict {

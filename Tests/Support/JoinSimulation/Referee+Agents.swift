@@ -92,7 +92,7 @@ extension Referee {
         let hasJustStarted: Bool = host.past.firstFind.map { $0.duration(to: world.now) < .seconds(1) } ?? false
         if (obstacle == nil) == joins || hasJustStarted && lookup != host.past.firstFind { return }
         return fail(
-          "\(host.label) joins \(seed.endpoint): \(joins), but doctor says \(obstacle?.result().explanation.cause ?? "ok")"
+          "\(host.label) joins \(seed.endpoint): \(joins), but doctor says \(obstacle?.fault(side: "this node").explanation.cause ?? "ok")"
         )
       } catch {
         for node in error.nodes { answers[node] = world.ping(node, from: host).result }

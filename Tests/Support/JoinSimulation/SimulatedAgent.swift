@@ -91,7 +91,7 @@ final class SimulatedAgent {
     terms.allowsMerge = true
     driver.begin(
       Dial(seed, on: terms, at: world.now) { [unowned self] exchange in
-        exchange.verdict.map { handle(.manualOutcome(SeedOutcome(seed: seed, result: exchange.result), $0)) }
+        exchange.verdict.map { handle(.manualOutcome(SeedOutcome(seed, exchange.result), $0)) }
       })
   }
 
@@ -139,8 +139,8 @@ final class SimulatedAgent {
         send(.probeOutcome(seed, isUp: other != nil), after: time)
       }
     case .save(let memory, _): host.saved = (memory, entry)
-    case .warn(let text): if text.hasPrefix("clusters merged") { world.referee.checkMergeWarning(of: host) }
-    case .report, .reportAwaited, .giveUp: break
+    case .warn(.clustersMerged): world.referee.checkMergeWarning(of: host)
+    case .warn, .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .giveUp: break
     }
   }
 
@@ -173,7 +173,7 @@ final class SimulatedAgent {
   private func advanceJoin() {
     if let schedule, schedule.hasEnoughMembers {
       for seed in schedule.openSeeds.sorted(by: { $0.address < $1.address }) {
-        send(.seedOutcome(SeedOutcome(seed: seed, result: .notNeeded)))
+        send(.seedOutcome(SeedOutcome(seed, .notNeeded)))
       }
       return endJoin()
     }
@@ -181,7 +181,7 @@ final class SimulatedAgent {
       let (other, failure, time) = world.connect(from: host, to: seed.endpoint)
       let connect: Dial = makeDial(seed, on: JoinTerms()) { agent, _ in
         _ = agent.schedule?.endConnect(to: seed, isAccepted: other != nil)
-        if other == nil { agent.send(.seedOutcome(SeedOutcome(seed: seed, result: failure))) }
+        if other == nil { agent.send(.seedOutcome(SeedOutcome(seed, failure))) }
       }
       after(time) { _ in connect.finish(ExchangeResult(failure)) }
     }
@@ -194,7 +194,7 @@ final class SimulatedAgent {
         }
         let hasJoined: Bool = if case .joined = exchange.result { true } else { false }
         _ = agent.schedule?.endExchange(with: seed, hasJoined: hasJoined)
-        agent.send(.seedOutcome(SeedOutcome(seed: seed, result: exchange.result), exchange.verdict))
+        agent.send(.seedOutcome(SeedOutcome(seed, exchange.result), exchange.verdict))
       }
       after(.zero) { if dial.completion != nil { $0.driver.begin(dial) } }
     }
@@ -205,7 +205,7 @@ final class SimulatedAgent {
     guard let obstacle = verdict?.obstacle, !obstacles.contains(obstacle) else { return }
     obstacles.append(obstacle)
     let other: String = world.host(at: seed.endpoint)?.label ?? "\(seed.endpoint)"
-    let reason: Substring = obstacle.result().explanation.description.prefix(40)
+    let reason: Substring = obstacle.fault(side: "this node").explanation.description.prefix(40)
     world.tell("\(host.label) leaves \(other), by \(verdict?.rule?.rawValue ?? "its name"): \(reason)")
   }
 

@@ -105,7 +105,7 @@ final class SimulatedSidecar: SimulatedDriver {
     var event: DeadServerRemoval.Event = .tick(evidence)
     while let action = removal.step(event, now: world.now.offset) {
       switch action {
-      case .lookUp where world.entries[agent.host.home].fails: event = .failed(reason: "no answer")
+      case .lookUp where world.entries[agent.host.home].fails: event = .failed(Explanation("no answer"))
       case .lookUp: event = .found(Set(world.seeds(for: agent.host).map(\.endpoint)))
       case .ask: event = .asked(evidence)
       case .remove(let server):
@@ -132,7 +132,7 @@ final class SimulatedSidecar: SimulatedDriver {
       case .pingMembers(let members, let program):
         handle(.membersPinged(.init(count: members.count, hasAnswer: true), by: program))
       case .emit(let event): agent.after(.zero) { [unowned self] _ in emit(event) }
-      case .reportProgram, .warn: break
+      case .reportProgram, .reportFailure, .reportIncompleteJoin: break
       }
     }
   }
@@ -172,7 +172,7 @@ final class SimulatedSidecar: SimulatedDriver {
     guard let program = readProgram(),
       let remote = send(.pushPull(.empty), to: dial.seed.endpoint)
     else {
-      return dial.finish(ExchangeResult(.failed(reason: "no answer")))
+      return dial.finish(ExchangeResult(.failed(.general("no answer"))))
     }
     if let result = machine.knownResult(of: PeerAddress(dial.seed.address, port: 8946), on: dial.terms) {
       return dial.finish(result)
@@ -183,7 +183,7 @@ final class SimulatedSidecar: SimulatedDriver {
   }
 
   private func advance(_ run: Run, with last: Introduction.Reply?) {
-    guard let last, run.dial.completion != nil else { return end(run, ExchangeResult(.failed(reason: "no answer"))) }
+    guard let last, run.dial.completion != nil else { return end(run, ExchangeResult(.failed(.general("no answer")))) }
     let (seed, program): (HostPort, HostPort) = (run.dial.seed.endpoint, agent.host.address.endpoint)
     var (reply, time): (Introduction.Reply?, Duration) = (.done, world.seconds(upTo: 0.002))
     switch run.introduction.step(last) {

@@ -89,8 +89,8 @@ package struct ThrottledBoot {
       let addresses = LocalAddresses(bound: HostPort(.loopbackV4, port: 8946))
       add(.loop(.local(LocalNode(joinPort: 8946, addresses: addresses))), of: node)
     case .readSavedPeers: add(.loop(.savedPeers([])), of: node)
-    case .dial: add(.loop(.seedOutcome(SeedOutcome(seed: Self.server, result: .joined(name: "server")))), of: node)
-    case .probe, .save, .warn, .report, .reportAwaited, .giveUp: break
+    case .dial: add(.loop(.seedOutcome(SeedOutcome(Self.server, .joined(name: "server")))), of: node)
+    case .probe, .save, .warn, .report, .reportSeeds, .reportSlowLookups, .reportAwaited, .giveUp: break
     }
   }
 

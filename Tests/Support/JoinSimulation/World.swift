@@ -91,7 +91,7 @@ final class World {
   }
 
   /// Returns the running host at an address, or the result of a connect and the time that it takes.
-  func connect(from host: Host, to endpoint: HostPort) -> (host: Host?, failure: SeedOutcome.Result, time: Duration) {
+  func connect(from host: Host, to endpoint: HostPort) -> (host: Host?, failure: DialResult, time: Duration) {
     guard let other = self.host(at: endpoint), other.zone == host.zone else { return (nil, .timedOut, .seconds(1.5)) }
     return (isRunning(other) ? other : nil, .refused, other.lag + seconds(upTo: 0.002))
   }

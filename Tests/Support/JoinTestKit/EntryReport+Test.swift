@@ -1,13 +1,13 @@
 package import JoinDiscovery
 
 extension EntryReport {
-  /// Returns the report of a lookup that has used the defaults of `addr_type` and `region`.
+  /// Returns the report of a lookup that has passed over a public address and another region.
   package static func withDefaults(found: Int, entry: String = "provider=example") -> EntryReport {
     var report = EntryReport(entry: entry, found: found, listsMachines: true)
-    report.defaults = [
-      UsedDefault(OptionSpec(key: "addr_type", summary: ""), "one kind of address is used", explains: [.noAnswer]),
-      UsedDefault(OptionSpec(key: "region", summary: ""), "one region is searched", explains: [.noOtherNode]),
-    ]
+    let alternatives = Alternatives()
+    alternatives.add("addr_type=public_v4", gives: "203.0.113.5", for: .noAnswer)
+    alternatives.add("region=R2", gives: "another endpoint", for: .noOtherNode)
+    report.alternatives = alternatives.all
     return report
   }
 }

@@ -6,7 +6,7 @@ package final class ScriptedMembership: MembershipDriver {
   /// The result of dialing a seed.
   package enum Answer: Sendable {
     /// The dial ends at once with this result. After `joined` with a name, the layer also lists that member.
-    case result(SeedOutcome.Result)
+    case result(DialResult)
     /// The dial does not end until the join is cancelled.
     case hangs
   }
@@ -102,7 +102,7 @@ package final class ScriptedMembership: MembershipDriver {
       var joined: [Member] = []
       for seed in seeds {
         guard case .result(let result) = state.answers[seed.endpoint] ?? state.defaultAnswer else { continue }
-        outcomes.append(SeedOutcome(seed: seed, result: result))
+        outcomes.append(SeedOutcome(seed, result))
         if case .joined(let name?) = result {
           joined.append(Member(name: name, address: seed.address, port: seed.port ?? 8946))
         }

@@ -19,7 +19,7 @@ package struct SimulatedMachine {
   /// Whether the machine is running. It stops when it is killed, or has left the cluster.
   package internal(set) var isRunning = true
   /// The results of all joins, in order.
-  package internal(set) var joins: [SeedOutcome.Result] = []
+  package internal(set) var joins: [DialResult] = []
   /// The log events, in order.
   package internal(set) var logEvents: [GossipLogEvent] = []
   /// Only machines of the same group reach each other.

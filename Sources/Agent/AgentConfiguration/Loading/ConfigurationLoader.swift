@@ -23,8 +23,7 @@ package struct ConfigurationLoader: Sendable {
   /// - Parameters:
   ///   - ownFiles: Reads a configuration file that is only found below the working directory, if not `files`.
   ///   - skipsReferences: Whether to accept `@file:` and `@env:` references without reading them.
-  ///   - checkTemplate: Returns the mistake in an address template, as `mistake` or `mistake; remedy`, or nil if the
-  ///     template is valid.
+  ///   - checkTemplate: Returns the mistake in an address template, or nil if it is valid.
   package init(
     environment: Environment, files: any FileSystem, ownFiles: (any FileSystem)? = nil, registry: ProviderRegistry,
     skipsReferences: Bool = false, checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }

@@ -1,4 +1,3 @@
-import JoinPrimitives
 import YAMLTree
 
 /// Reads settings from the configuration file.
@@ -59,7 +58,7 @@ enum FileSource {
         context.problems.append(
           ConfigurationProblem(
             at: field.keyOrigin, "'\(field.key)' is the same key as '\(earlier.key)' on \(earlier.line)",
-            remedy: "keep one of the two"))
+            remedy: "write it once, and put several values into one list"))
       } else if isAlias || nodes[setting.key] == nil {
         // As in Dkron, `tag` overrides `tags`.
         nodes[setting.key] = field.value

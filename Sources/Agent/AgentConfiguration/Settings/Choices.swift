@@ -1,4 +1,4 @@
-import LocalSystem
+import JoinPrimitives
 
 /// The program that takes part in gossip (`membership`).
 package enum MembershipChoice: String, Sendable, CaseIterable {

@@ -28,7 +28,7 @@ extension Setting where Value == Secret? {
         if let value = try context.resolve(text, at: node.origin, remedyIfMissing: remedy) { values.append(value) }
       }
       if values.isEmpty { return (nil, shown) }
-      do throws(GossipKeyText.Mistake) {
+      do throws(Explanation) {
         let keys = try GossipKeyText.keys(in: Secret(values.joined(separator: ",")))
         return (Secret(keys.map { $0.reveal() }.joined(separator: ",")), shown)
       } catch {

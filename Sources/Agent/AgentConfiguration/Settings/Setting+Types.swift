@@ -63,8 +63,8 @@ extension Setting where Value == String? {
       let text = try node.string()
       if off != nil, ["", "off", "false", "no", "none"].contains(text.lowercased()) { return nil }
       try check(text)
-      if text.contains("{{"), let (mistake, remedy) = context.validator.templateProblem(text) {
-        throw ValueError("the address template is invalid: \(mistake)", remedy: remedy)
+      if text.contains("{{"), let mistake = context.validator.checkTemplate(text) {
+        throw ValueError("the address template is invalid: \(mistake)", remedy: "")
       }
       return text
     }.with { $0.emptyValue = off == nil ? .unset : .off }

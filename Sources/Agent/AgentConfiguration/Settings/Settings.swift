@@ -1,5 +1,4 @@
 package import JoinPrimitives
-import LocalSystem
 
 /// The settings that have an effect in this program. Those that Dkron 4 also has keep its names and, except for
 /// `bind-addr`, its defaults.

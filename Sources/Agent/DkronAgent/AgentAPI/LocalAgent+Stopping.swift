@@ -44,6 +44,6 @@ extension LocalAgent {
     let client = VoteClient(connectTimeout: GossipDriver.Profile.lan.connectTimeout)
     let leadership = Leadership(servers, answers: await client.ask(servers))
     if leadership.isChecked, !leadership.isLeaderUnknown { return StopVerdict(forServer: node.name, leadership) }
-    throw CommandFailure(.unavailable, leadership.summary(program: ""))
+    throw CommandFailure(.unavailable, leadership.summary)
   }
 }

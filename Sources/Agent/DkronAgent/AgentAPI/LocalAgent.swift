@@ -52,8 +52,6 @@ package struct LocalAgent: Sendable {
   package let folder: String
   private let socket: String
   private let timeout: Duration
-  /// Completes the commands that the agent suggests in its responses.
-  package let suggestions: SuggestedCommands
 
   /// The data folder of the systemd service.
   static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
@@ -69,8 +67,7 @@ package struct LocalAgent: Sendable {
   private static let forever: Duration = .seconds(100 * 365 * 86_400)
 
   /// Creates a client for the agent with this data folder. `timeout` limits each request.
-  init(dataDirectory: String, timeout: Duration = .seconds(10), suggestions: SuggestedCommands = .unchanged) {
-    self.suggestions = suggestions
+  init(dataDirectory: String, timeout: Duration = .seconds(10)) {
     self.timeout = timeout
     folder = dataDirectory
     socket = Self.socketPath(in: dataDirectory)
@@ -149,7 +146,7 @@ package struct LocalAgent: Sendable {
         for try await part in head.body {
           rest += part
           guard let end = rest.lastIndex(of: UInt8(ascii: "\n")) else { continue }
-          receive(suggestions.completing(String(decoding: rest[...end], as: UTF8.self)))
+          receive(String(decoding: rest[...end], as: UTF8.self))
           rest.removeSubrange(...end)
         }
         return
@@ -189,11 +186,7 @@ package struct LocalAgent: Sendable {
   private func send(
     _ method: String, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
   ) async throws -> Response {
-    let response = try await Self.read(open(method, path, body: body, at: socket, timeout: timeout + limit))
-    // The members' tags are not our text.
-    if path == "/v1/members", response.status == 200 { return response }
-    let json: String = suggestions.completing(json: response.text)
-    return Response(status: response.status, body: Array(json.utf8))
+    try await Self.read(open(method, path, body: body, at: socket, timeout: timeout + limit))
   }
 
   private static func read(_ response: HTTPResponse) async throws -> Response {

@@ -44,7 +44,7 @@ struct VoteClient: Sendable {
       }
       reason = "no answer in time"
     } catch {
-      reason = (error as? VoteFailure)?.reason ?? SocketFailure.reason(of: error)
+      reason = (error as? VoteFailure)?.reason ?? SocketFailure(error).cause
     }
     return .failure(VoteFailure("\(reason) at \(endpoint)"))
   }

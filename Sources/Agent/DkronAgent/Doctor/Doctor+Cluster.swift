@@ -1,6 +1,5 @@
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import PeerGossip
 
 // Tests whether the cluster works, by checking its members, their RPC ports, its Raft leader and its voters.
@@ -41,7 +40,7 @@ extension Doctor {
     report.add(members, isRPCInDoubt: isRPCInDoubt)
     let isMember: Bool = cluster.node.map(cluster.lists) == true
     let status: JoinStatus? = isMember ? await agent?.status() : nil
-    var facts = agentFacts ?? LocalFacts(program: ProgramName.current)
+    var facts = agentFacts ?? LocalFacts()
     if agentFacts == nil, !report.hasProblem { facts.entries = .allJoined }
     for leadership in votes { report.add(leadership, of: cluster, agent: status, local: facts) }
     if let mixture = Finding.mixedVersions(in: cluster) { report.findings.append(mixture) }

@@ -103,13 +103,8 @@ struct Doctor {
       report.fail(.configuration, "this command has no entries to test, and may not ask the agent for its own")
     } else if entries.isEmpty, seeds.isEmpty, configuration.signsOfEntries.isEmpty {
       let flags: String = report.examinesAgent ? "" : " add the agent's flags, such as --config,"
-      var finding = Finding(
-        .configuration, "there are no entries",
-        remedy: "set retry-join,\(flags) or run '\(ProgramName.current) doctor ENTRY'", about: [.entries])
-      // Mark this finding as an overview, so that a more specific finding can explain it. For example, the
-      // configuration file may have entries that the agent has not loaded yet.
-      finding.ownDepth = .overview
-      report.findings.append(finding)
+      let remedy = "set retry-join,\(flags) or run \(SuggestedCommand.text("doctor ENTRY"))"
+      report.fail(.noEntries, "there are no entries", remedy: remedy, about: [.entries])
     }
     report.add(lookups)
     if isStub { await checkPorts(of: seeds, from: local, configuration) }
@@ -176,15 +171,15 @@ struct Doctor {
   /// Tests the seeds the way `membership: stub` does: a seed passes if its TCP port is open.
   private mutating func checkPorts(of seeds: [Seed], from local: LocalNode, _ configuration: AgentConfiguration) async {
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout, limit: dialLimit)
-    var results: [Seed: SeedOutcome.Result] = [:]
+    var results: [Seed: DialResult] = [:]
     for await outcome in dialer.probe(seeds.filter { !local.isMeant(by: $0) }) {
-      results[outcome.seed] = outcome.result
+      results[outcome.seed] = outcome.dialResult
     }
     report.note(
       .configuration,
       "membership stub is only for tests: it counts each open TCP port as a member, and forms no cluster")
     // This node is not dialed, and counts as one that does not run yet.
-    let outcomes = seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .refused) }
+    let outcomes = seeds.map { SeedOutcome($0, results[$0] ?? .refused) }
     report.add(Examination(outcomes), listed: [], isThisNode: seeds.filter(local.isMeant).map(\.endpoint).contains)
   }
 

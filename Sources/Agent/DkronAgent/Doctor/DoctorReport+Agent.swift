@@ -1,5 +1,5 @@
 internal import JoinMembership
-internal import LocalSystem
+internal import JoinPrimitives
 
 extension DoctorReport {
   /// Adds the findings of the running agent.
@@ -35,7 +35,7 @@ extension DoctorReport {
         // The tests used other settings, so their findings cannot explain the agent's. Clearing the subjects keeps the
         // two from being merged.
         known[index].about = []
-      } else if !isTrial, known[index].actsAs == .notJoined, known[index].severity == .pending, let tested {
+      } else if !isTrial, known[index].isMissingJoin, known[index].severity == .pending, let tested {
         // The agent may have no recent result that says why it has not joined. Assume that the cause is the first
         // problem that the tests found.
         known[index].about = [tested]
@@ -43,7 +43,7 @@ extension DoctorReport {
     }
     findings += known
     if haveTestsPassed, known.contains(where: { $0.severity == .problem && $0.kind.has(.showsLastTry) }) {
-      let reload = "'\(ProgramName.current) reload'"
+      let reload = SuggestedCommand.text("reload")
       if isTrial {
         let remedy = "give them to the agent, and run \(reload), which tells you if they need a restart"
         note(.agent, "the tests pass with your settings", remedy: remedy)

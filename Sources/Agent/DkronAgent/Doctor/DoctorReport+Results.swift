@@ -2,8 +2,8 @@ internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import PeerGossip
+internal import RetryJoin
 
 extension DoctorReport {
   /// Adds the lookup result of each entry, with findings for warnings, failures and empty results.
@@ -16,8 +16,11 @@ extension DoctorReport {
           entry: report.entry, result: report.error == nil ? report.summary : "\(report.found) found, lookup failed",
           found: report.found, skipped: Dictionary(report.skipped.map { ($0.reason, $0.count) }, uniquingKeysWith: +),
           isAddress: isAddress))
-      defaults += report.defaults
-      for warning in report.warnings { note(.lookupWarning, "\(report.entry): \(warning)") }
+      alternatives += report.alternatives
+      if !report.warnings.isEmpty {
+        let details = report.warnings.map { Finding.Detail(report.entry, cause: $0) }
+        findings.append(Finding(.lookupWarning, "a lookup has a warning", details: details, severity: .note))
+      }
       let subjects: [Finding.Subject] = [.entry(report.entry)]
       if let error = report.error {
         let explanation = ConfigurationProblem(fileName: report.entry)?.explanation ?? error.explanation
@@ -61,9 +64,9 @@ extension DoctorReport {
       if !isStopped, !isMissed { faults += (seed.faults + (seed.isComplete ? [] : [.notChecked])).map { (seed, $0) } }
     }
     if seeds.allSatisfy({ $0.result == "this_node" || $0.name != nil && $0.name == node?.name }) { noteOnlyThisNode() }
-    let hasNoAnswer: Bool = !hasWorkingSeed && faults.allSatisfy(\.fault.isDown)
+    let trouble = hasWorkingSeed ? nil : Alternative.Trouble(faults.map(\.fault))
     for (index, group) in faults.grouped(by: \.fault.kind).enumerated() {
-      var remedy: String? = hasNoAnswer && index == 0 ? adviceOnDefaults : nil
+      var remedy: String? = index == 0 ? trouble.map { alternatives.advice(for: $0) } : nil
       if hasWorkingSeed, group[0].fault.isDown {
         remedy = Self.retirement(of: group.map(\.seed.address), listed, former)
       }
@@ -71,7 +74,7 @@ extension DoctorReport {
         let member = seed.node ?? former[seed.address]
         let aliases: [Finding.Subject] = member.map { [.node($0.endpoint), .member($0.name)] } ?? []
         var finding = fault.finding(of: "\(seed.address)", about: [.node(seed.address)] + aliases)
-        finding.remedy = remedy
+        finding.remedy = remedy == "" ? nil : remedy
         // If no seed works, the firewall that blocks UDP also explains why members cannot reach this node.
         if !hasWorkingSeed, fault.kind == .udpBlocked { finding.explains = [.ownAddress] }
         findings.append(finding)
@@ -79,15 +82,9 @@ extension DoctorReport {
     }
   }
 
-  /// The defaults that may be why no seed answers; nil if there are none.
-  private var adviceOnDefaults: String? {
-    let advice: String = defaults.advice(for: .noAnswer)
-    return advice.isEmpty ? nil : advice
-  }
-
   /// Adds a note if defaults may be why the seeds, if there are any, are only this node.
   private mutating func noteOnlyThisNode() {
-    let advice: String = defaults.advice(for: .noOtherNode)
+    let advice: String = alternatives.advice(for: .noOtherNode)
     guard !seeds.isEmpty, !advice.isEmpty else { return }
     let remedy = "\(Finding.firstNodeHint); \(advice)"
     findings.append(Finding(.alone, Finding.onlyThisNode, remedy: remedy, severity: .note, subject: .entries))
@@ -101,7 +98,7 @@ extension DoctorReport {
     let failed = seeds.lazy.compactMap { former[$0] }.first { $0.status == .failed }
     let steps = [
       seeds.contains(where: listed.contains) ? "remove it from the entries" : nil,
-      failed.map { "run \(LocalFacts(program: ProgramName.current).forceLeave($0.name))" },
+      failed.map { "run \(SuggestedCommand.forceLeave($0.name))" },
     ].compactMap(\.self)
     return steps.isEmpty
       ? nil : "if \(failed?.name ?? "that machine") is gone for good, \(steps.joined(separator: ", and "))"

@@ -1,5 +1,4 @@
 internal import JoinMembership
-internal import JoinPrimitives
 internal import PeerGossip
 
 // Reports seeds that belong to separate clusters. The separation is a problem in itself, unless another fault explains
@@ -29,7 +28,7 @@ extension DoctorReport {
       // Clusters that are meant to be separate often use the same node names, so a shared name is then just a symptom.
       // Otherwise, the name conflict is what keeps the two clusters from merging.
       if examination.seeds.contains(where: { $0.faults.contains { $0.kind == .otherCluster } }) {
-        conflict?.actsAs = .severalClusters
+        conflict?.code = .nameInSeveralClusters
         conflict?.about = separation.about
       } else if views.count == 2 {
         separation.about = [.sharedName(name)]

@@ -97,8 +97,8 @@ package struct DoctorReport: Codable, Sendable {
   package var notChecked: String = "whether other nodes can reach this machine"
   /// The findings collected so far from the tests and from the running agent.
   var findings: [Finding] = []
-  /// The defaults that have decided the results of the lookups.
-  var defaults: [UsedDefault] = []
+  /// What the lookups would have found with other options.
+  var alternatives: [Alternative] = []
   /// Whether a cloud query failed in a way that the environment variables or files of this process may have caused.
   var hasFailedQuery: Bool = false
   /// Whether the command could not tell which agent the user means, and so has run no tests.
@@ -115,30 +115,18 @@ package struct DoctorReport: Codable, Sendable {
   }
 
   /// Returns a copy of the report in which `diagnosis`, `warnings` and `problems` are computed from `findings`.
-  func concluded(with suggestions: SuggestedCommands = .unchanged) -> DoctorReport {
-    let completed = findings.map(suggestions.completing)
-    let diagnosis = Diagnosis(completed, calmHeadline: "")
+  func concluded() -> DoctorReport {
+    let diagnosis = Diagnosis(findings, calmHeadline: "")
     func message(_ finding: Finding) -> String {
       (finding.seconds == nil ? "" : "the running agent reports: ") + finding.message
     }
     var report = self
-    report.diagnosis = Diagnosis(completed, calmHeadline: "no problem found", foldsSymptoms: true)
+    report.diagnosis = Diagnosis(findings, calmHeadline: "no problem found", foldsSymptoms: true)
     report.warnings = diagnosis.findings.filter { $0.severity != .problem }.map(message)
     report.problems = diagnosis.problems.map {
       Problem(
         kind: $0.kind.rawValue, message: message($0), affected: $0.details.grouped(by: \.subject).map(\.[0].subject))
     }
     return report
-  }
-}
-
-extension SuggestedCommands {
-  fileprivate func completing(_ finding: Finding) -> Finding {
-    var result: Finding = finding
-    result.remedy = finding.remedy.map { completing($0) }
-    for index in result.details.indices {
-      result.details[index].remedy = finding.details[index].remedy.map { completing($0) }
-    }
-    return result
   }
 }

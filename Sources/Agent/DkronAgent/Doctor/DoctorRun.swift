@@ -83,7 +83,7 @@ package struct DoctorRun {
     case .success(let response):
       guard response.isRejection else { return try response.decode(DoctorReport.self) }
       let report = try await test(since: response.errorMessage, in: agent.folder, beside: agent)
-      return report.concluded(with: agent.suggestions)
+      return report.concluded()
     case .failure(let failure):
       // An agent that cannot write to its data-dir accepts no commands, but still reports its status.
       let isAnswering: Bool = await agent.status() != nil
@@ -95,7 +95,7 @@ package struct DoctorRun {
         isAnswering || isDenied ? Finding(.agent, $0, severity: .note) : Finding(.agentHangs, $0)
       }
       if report.isAgentDenied == true { report.requireMembership(remedy: ProcessUser.commandRemedy) }
-      return report.concluded(with: agent.suggestions)
+      return report.concluded()
     }
   }
 

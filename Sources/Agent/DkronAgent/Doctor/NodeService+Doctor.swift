@@ -1,13 +1,10 @@
 internal import AgentConfiguration
 internal import CGlibc
-internal import JoinDiscovery
 internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import PeerDiscovery
-internal import PeerGossip
-internal import Synchronization
 
 // The part of `dkron doctor` that runs in the agent. The agent runs the tests itself, so that its secrets never leave
 // its process.

@@ -5,15 +5,15 @@ internal import JoinMembership
 struct FindingWatch: Sendable {
   /// The start or the end of a problem.
   enum Change: Equatable {
-    case began(JoinStatus.Problem)
-    case ended(JoinStatus.Problem)
+    case began(Finding)
+    case ended(Finding)
   }
 
   /// The time at which each current fault was first seen, keyed by the `kind` and then the `topic` of its finding.
   private var firstSeen: [Finding.Kind: [[String]: Duration]] = [:]
   private var raised: Set<Finding.Kind> = []
-  /// The problems as of the last call to `update`.
-  private var problems: [JoinStatus.Problem] = []
+  /// The first problem of each kind, as of the last call to `update`.
+  private var problems: [Finding] = []
 
   /// Returns the diagnosis for the given findings, with the age of each fault filled in. A fault stays pending until a
   /// call to `update` has turned it into a problem.
@@ -41,9 +41,10 @@ struct FindingWatch: Sendable {
     }
     raised = Set(lasting.map(\.kind))
     let earlier = problems
-    problems = JoinStatus.Problem.all(in: diagnosis(of: faults, calmHeadline: "", at: now))
-    return Self.problems(earlier, without: problems).map(Change.ended)
-      + Self.problems(problems, without: earlier).map(Change.began)
+    problems = diagnosis(of: faults, calmHeadline: "", at: now).problems.grouped(by: \.kind).map { $0[0] }
+    let ended = earlier.filter { old in !problems.contains { $0.kind == old.kind } }
+    let begun = problems.filter { new in !earlier.contains { $0.kind == new.kind } }
+    return ended.map(Change.ended) + begun.map(Change.began)
   }
 
   private func start(of finding: Finding) -> Duration? {
@@ -58,11 +59,5 @@ struct FindingWatch: Sendable {
     if raised.contains(finding.kind) { return true }
     guard let twin = finding.kind.traits.twin else { return false }
     return raised.contains(twin) && firstSeen[twin]?[finding.topic] != nil
-  }
-
-  private static func problems(_ all: [JoinStatus.Problem], without others: [JoinStatus.Problem])
-    -> [JoinStatus.Problem]
-  {
-    all.filter { problem in !others.contains { $0.kind == problem.kind } }
   }
 }

@@ -1,6 +1,5 @@
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import RetryJoin
 
 extension JoinStatus {
@@ -8,7 +7,9 @@ extension JoinStatus {
   init(node: String, membership: String, phase: Phase, seen: Observations, watch: FindingWatch, at now: Duration) {
     let loop = seen.loop
     let diagnosis = watch.diagnosis(of: seen.findings, calmHeadline: "\(node) \(phase.words)", at: now)
-    var causes = StatedCauses(in: diagnosis)
+    var stated = Set(diagnosis.findings.flatMap(\.shownDetails).joined().flatMap(\.about))
+    // While the membership has an error, that is why the seeds fail.
+    if seen.membershipError != nil { stated.formUnion(loop?.entries.flatMap(\.failedSeeds).map { .node($0) } ?? []) }
     // The hint for a node that is alone says that this is normal for the first node of a cluster. Leave the hint out if
     // a problem explains why the node is alone.
     let isWronglyAlone = loop?.phase == .alone && !diagnosis.findings.contains { $0.kind == .alone }
@@ -17,9 +18,10 @@ extension JoinStatus {
     self.init(
       node: node, membership: membership, phase: phase, attempt: loop?.attempt ?? 0,
       gaveUp: loop.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
-      peers: loop?.liveMembers ?? 0, entries: loop?.entries.map { Entry($0, shortResult: causes.describe($0)) } ?? [],
+      peers: loop?.liveMembers ?? 0, entries: loop?.entries.map { Entry($0, stated: stated) } ?? [],
       seeds: loop?.seeds ?? "", hint: isWronglyAlone && diagnosis.severity == .problem ? nil : loop?.hint,
-      membershipError: seen.membershipError, addressError: seen.addressError?.description ?? unreachable?.message,
+      membershipError: seen.membershipError?.description,
+      addressError: seen.addressError?.description ?? unreachable?.message,
       attempts: loop?.attempts.map(Attempt.init) ?? [], problems: Problem.all(in: diagnosis),
       votes: seen.leaderships.map(VoteStatus.init), diagnosis: diagnosis)
   }
@@ -47,8 +49,12 @@ extension JoinStatus.Attempt {
 }
 
 extension JoinStatus.Entry {
-  fileprivate init(_ entry: RetryJoinStatus.Entry, shortResult: String) {
-    let result: String = AttemptLine.describe(entry)
+  /// Creates the status of an entry. `stated` are the subjects whose causes the findings show.
+  fileprivate init(_ entry: RetryJoinStatus.Entry, stated: Set<Finding.Subject>) {
+    let result: String = entry.result
+    let isStated: Bool =
+      stated.contains(.entry(entry.entry)) || entry.failedSeeds.contains { stated.contains(.node($0)) }
+    let shortResult: String = isStated ? entry.shortResult : result
     self.init(
       entry: entry.entry, result: result, shortResult: shortResult == result ? nil : shortResult, found: entry.found,
       seeds: entry.seeds?.counts, error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
@@ -63,7 +69,7 @@ extension VoteStatus {
       product: leadership.servers.id.product.label, region: leadership.servers.id.place, checked: leadership.isChecked,
       leaders: leadership.leaders,
       voters: leadership.voters.map { Voter(name: $0.name, address: $0.address, alive: !dead.contains($0)) },
-      summary: leadership.summary(program: ProgramName.current))
+      summary: leadership.summary)
     if leadership.isLeaderUnknown { leaderUnknown = true }
   }
 }

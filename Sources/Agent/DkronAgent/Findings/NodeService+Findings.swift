@@ -84,10 +84,16 @@ extension NodeService {
 extension FindingWatch.Change {
   func log(to logger: Logger) {
     switch self {
-    case .began(let problem):
-      logger.warning("problem began | \(problem.message)", metadata: ["kind": "\(problem.kind)"])
-    case .ended(let problem):
-      logger.info("problem ended", metadata: ["kind": "\(problem.kind)", "seconds": "\(problem.seconds)"])
+    case .began(let finding):
+      var fields: Logger.Metadata = ["kind": "\(finding.kind.rawValue)"]
+      // The failures of the last try already have their own lines.
+      let details = finding.kind.has(.showsLastTry) ? nil : finding.shownDetails.first
+      fields["detail"] = details.map { "\(Finding.subjects(of: $0)): \($0[0].cause)" }
+      let remedy = details?[0].remedy ?? finding.remedy ?? "\(SuggestedCommand.text("doctor")) shows the causes"
+      logger.warning("problem began", Explanation(finding.summary, remedy: remedy), fields)
+    case .ended(let finding):
+      logger.info(
+        "problem ended", metadata: ["kind": "\(finding.kind.rawValue)", "seconds": "\(finding.seconds ?? 0)"])
     }
   }
 }

@@ -1,7 +1,6 @@
 internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import RetryJoin
 
 /// Everything that a running agent has observed about itself and its cluster. The agent's findings are derived from
@@ -13,8 +12,8 @@ struct Observations: Sendable {
 
   /// The status of the retry loop; nil while this node has no address.
   var loop: RetryJoinStatus?
-  /// Why the members cannot be listed. The membership driver reports the cause and the remedy as a single string.
-  var membershipError: String?
+  /// Why the members cannot be listed.
+  var membershipError: Explanation?
   /// Why other members cannot reach this node.
   var addressError: Explanation?
   /// The finding that this node knows other members, but that they do not reach it.
@@ -41,7 +40,7 @@ struct Observations: Sendable {
   var removalObjection: Explanation?
 
   var localFacts: LocalFacts {
-    var facts = LocalFacts(program: ProgramName.current)
+    var facts = LocalFacts()
     facts.entries = loop?.entryFacts ?? .incomplete
     facts.removalDelay = removalDelay
     facts.removalObjection = removalObjection
@@ -58,7 +57,7 @@ struct Observations: Sendable {
 
   private var ownFindings: [Finding] {
     var findings = configuration?.notes ?? []
-    if let error = membershipError.map(Explanation.init(splitting:)) {
+    if let error = membershipError {
       var program = Finding(.program, error, delay: Self.programRestartTime, about: [.program])
       program.explainedBy = [.programStarting]
       findings.append(program)
@@ -69,7 +68,7 @@ struct Observations: Sendable {
       findings.append(
         Finding(
           .reloadFailed, "the agent has refused its new configuration, and still uses the earlier one",
-          remedy: "'\(ProgramName.current) reload' shows the errors, which you must correct before the next start",
+          remedy: "\(SuggestedCommand.text("reload")) shows the errors, which you must correct before the next start",
           delay: .seconds(10), about: [.settings]))
     }
     if let dkronFileError {
@@ -115,7 +114,7 @@ struct Observations: Sendable {
     return Finding(
       .failedMembers, "failed members: \(names.abridged)",
       remedy: "start them or check \(network), or if they are gone for good, \(removal) "
-        + localFacts.forceLeave(first), severity: .note,
+        + SuggestedCommand.forceLeave(first), severity: .note,
       explainedBy: causes, about: names.map(Finding.Subject.member))
   }
 }
@@ -131,7 +130,7 @@ extension Finding {
   static func notApplied(_ keys: [String], needsRestart: Bool) -> Finding {
     var finding = Finding(
       .notApplied, "the agent does not use the new value of \(keys.joined(separator: ", ")) yet",
-      remedy: needsRestart ? "restart it" : "run '\(ProgramName.current) reload'", severity: .pending,
+      remedy: needsRestart ? "restart it" : "run \(SuggestedCommand.text("reload"))", severity: .pending,
       about: [.settings])
     if keys.contains(Settings.retryJoin.key) { finding.explains = [.entries] }
     return finding
@@ -139,11 +138,9 @@ extension Finding {
 
   /// Returns the note that the advertised address does not belong to this machine, and so requires a NAT.
   static func foreignAddress(_ address: IPAddress) -> Finding {
-    var finding = Finding(
-      .address,
+    Finding(
+      .foreignAddress,
       "this machine does not have the advertised address \(address), so a NAT must forward TCP and UDP from there",
       severity: .note, explainedBy: [.address], about: [.foreignAddress])
-    finding.ownDepth = .overview
-    return finding
   }
 }

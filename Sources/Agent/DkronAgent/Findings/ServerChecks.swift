@@ -78,7 +78,7 @@ extension HostPort {
       try await TCPConnector.connect(to: host, port: port ?? 0, timeout: timeout).close(promise: nil)
       return nil
     } catch {
-      return SocketFailure.reason(of: error)
+      return SocketFailure(error).cause
     }
   }
 }

@@ -13,18 +13,16 @@ package struct AgentLogHandler: LogHandler {
   private let style: LogStyle
   private let threshold: LogThreshold
   private let feed: LogFeed?
-  private let suggestions: SuggestedCommands
   private var ownLevel: Logger.Level?
   private let write: @Sendable (String) -> Void
 
   /// Creates a handler. `write` receives each line with its line feed.
   package init(
-    style: LogStyle, threshold: LogThreshold, feed: LogFeed? = nil, suggestions: SuggestedCommands = .unchanged,
+    style: LogStyle, threshold: LogThreshold, feed: LogFeed? = nil,
     write: @escaping @Sendable (String) -> Void = StandardError.write
   ) {
     self.style = style
     self.feed = feed
-    self.suggestions = suggestions
     self.write = write
     self.threshold = threshold
   }
@@ -41,7 +39,7 @@ package struct AgentLogHandler: LogHandler {
     var fields = metadata
     if let metadata = event.metadata { fields.merge(metadata) { _, new in new } }
     if let error = event.error { fields["error"] = "\(error)" }
-    let line = LogLine(level: event.level, message: suggestions.completing(event.message.description), fields: fields)
+    let line = LogLine(level: event.level, message: event.message.description, fields: fields)
     let isLogged = event.level >= minimumLevel
     if isLogged { write(line.formatted(as: style)) }
     feed?.add(line, isLogged: isLogged)

@@ -1,7 +1,6 @@
 package import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinPrimitives
-internal import LocalSystem
 package import Logging
 internal import RetryJoin
 
@@ -31,9 +30,12 @@ package struct LogStyle: Sendable {
 
 /// A log event in the formats of the setting `log-format`.
 struct LogLine {
+  /// The maximum number of characters in a line of text, with its time. It does not apply to the level `debug`.
+  static let lengthLimit: Int = 400
+
   private let time = Date().formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
   let level: Logger.Level
-  /// The event. An explanation or a remedy can follow after ` | `.
+  /// The event.
   let message: String
   let fields: Logger.Metadata
 
@@ -47,23 +49,34 @@ struct LogLine {
     return style.withPriority(line, of: level)
   }
 
-  /// A line such as `WARN  event key=value | explanation`.
+  /// A line such as `WARN  event key=value`. If it is too long, its longest values are shortened.
   private var text: String {
+    let room: Int = Self.lengthLimit - time.count - 1
+    var line: String = text(valueLimit: .max)
+    var limit: Int = room
+    while level > .debug, line.unicodeScalars.count > room, limit > 0 {
+      limit -= 10
+      line = text(valueLimit: limit)
+    }
+    return line + "\n"
+  }
+
+  private func text(valueLimit: Int) -> String {
+    func shortened(_ text: String) -> String {
+      let scalars = text.unicodeScalars
+      return scalars.count > valueLimit ? String(scalars.prefix(max(valueLimit, 0))) + "…" : text
+    }
     let level = level.name.uppercased()
-    let line: String = Self.singleLine(message)
-    let bar: Range<String.Index>? = line.utf8.contains(UInt8(ascii: "|")) ? line.firstRange(of: " | ") : nil
-    let parts: [Substring] = bar.map { [line[..<$0.lowerBound], line[$0.upperBound...]] } ?? [line[...]]
-    var event = "\(level)\(String(repeating: " ", count: max(0, 6 - level.count)))\(parts[0])"
-    let explanations = parts.dropFirst().map(String.init)
+    var line = "\(level)\(String(repeating: " ", count: max(0, 6 - level.count)))\(shortened(Self.singleLine(message)))"
     for (key, value) in Self.sorted(fields) {
-      if let details = Self.details(value) {
-        event += " \(Self.singleLine(details.description))"
+      let text = shortened(value.description)
+      if Self.details(value) != nil {
+        line += " \(Self.singleLine(text))"
       } else {
-        let value = value.description
-        event += " \(key)=\(value.unicodeScalars.allSatisfy(Self.isPlain) ? value : value.jsonString)"
+        line += " \(key)=\(text.unicodeScalars.allSatisfy(Self.isPlain) ? text : text.jsonString)"
       }
     }
-    return ([event] + explanations.filter { !$0.isEmpty }).joined(separator: " | ") + "\n"
+    return line
   }
 
   /// One JSON object.
@@ -84,10 +97,10 @@ struct LogLine {
     return "{\(members.joined(separator: ","))}\n"
   }
 
-  /// Returns the fields in alphabetical order, after those that name the subject of the event.
+  /// Returns the fields in alphabetical order, after those that name the subject of the event, and before the hint.
   private static func sorted(_ fields: Logger.Metadata) -> [(key: String, value: Logger.MetadataValue)] {
-    let subjects = ["name", "version", "file"]
-    func rank(_ key: String) -> Int { subjects.firstIndex(of: key) ?? subjects.count }
+    let subjects = ["name", "version", "file", "entry", "seed", "kind", "details"]
+    func rank(_ key: String) -> Int { key == "hint" ? .max : subjects.firstIndex(of: key) ?? subjects.count }
     return fields.sorted { (rank($0.key), $0.key) < (rank($1.key), $1.key) }
   }
 

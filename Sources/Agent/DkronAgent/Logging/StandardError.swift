@@ -1,4 +1,5 @@
 internal import Glibc
+internal import JoinPrimitives
 internal import LocalSystem
 
 /// The standard error of this process. A write blocks while the reader is slow, so the agent logs with `LogWriter`.

@@ -33,7 +33,7 @@ struct NetworkLossService: Service {
       case nil: break
       case .warn:
         let wait: String = GoDuration.format(NetworkLoss.gracePeriod)
-        node.logger.warning("network lost | the sidecar exits unless an interface or the program is back in \(wait)")
+        node.logger.warning("network lost", metadata: ["exit_after": "\(wait)"])
       case .exit:
         let failure = CommandFailure(.temporary, "\(NetworkLoss.explanation)")
         onFailure(failure)

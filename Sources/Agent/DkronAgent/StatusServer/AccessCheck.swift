@@ -1,6 +1,5 @@
 internal import Hummingbird
 internal import JoinPrimitives
-internal import LocalSystem
 internal import NIOCore
 
 /// The context of a request, with the addresses of its connection.

@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import Hummingbird
 internal import HummingbirdCore
 internal import JoinDiscovery
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
@@ -49,7 +50,6 @@ struct StatusServer: Sendable {
   private let allowedNetworks: [Subnet]
   private let ownNames: @Sendable () async -> Set<String>
   private let servesMetrics: Bool
-  private let suggestions: SuggestedCommands
   private let logger: Logger?
   private let onListening: @Sendable (Int?) async -> Void
 
@@ -58,14 +58,13 @@ struct StatusServer: Sendable {
   /// - Parameters:
   ///   - allowedNetworks: other machines that may see the members.
   ///   - ownNames: returns the names of this machine in lowercase. Local callers may use them instead of an address.
-  ///   - suggestions: completes the commands that the diagnosis suggests.
   ///   - logger: receives a warning if connections cannot be accepted.
   ///   - reload: reloads the configuration for a command. Throws `RequestRejection`.
   ///   - onListening: receives the port that was bound; nil for a socket.
   init(
     address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
     ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
-    suggestions: SuggestedCommands = .unchanged, logger: Logger? = nil,
+    logger: Logger? = nil,
     reload: (@Sendable () async throws -> ReloadResponse)? = nil,
     onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) {
@@ -76,13 +75,12 @@ struct StatusServer: Sendable {
     let share: Share = if case .tcp = address { .httpConnections } else { .commandConnections }
     connections = ConnectionTable(limit: share.limit)
     self.servesMetrics = servesMetrics
-    self.suggestions = suggestions
     self.logger = logger
     self.reload = reload
     self.onListening = onListening
   }
 
-  /// Serves until cancellation or graceful shutdown. Throws `ListenFailure` if it cannot listen.
+  /// Serves until cancellation or graceful shutdown. Throws `SocketFailure` if it cannot listen.
   func run() async throws {
     let bind: BindAddress =
       switch address {
@@ -106,13 +104,13 @@ struct StatusServer: Sendable {
         try await Self.respond(to: request, in: context, with: responder, writer: writer)
       } onServerRunning: { channel in
         try? await channel.eventLoop.submit {
-          let pause = AcceptPause { logger?.warning("\($0)", metadata: ["address": "\(address)", "cause": "\($1)"]) }
+          let pause = AcceptPause(logger: logger)
           try channel.pipeline.syncOperations.addHandler(pause, position: .first)
         }.get()
         await onListening(channel.localAddress?.port)
       }.run()
     } catch {
-      throw ListenFailure(error)
+      throw SocketFailure(error)
     }
   }
 
@@ -182,24 +180,22 @@ struct StatusServer: Sendable {
 
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
-    router.get("v1/join") { [source, suggestions] _, _ in
-      try Self.json(await source.joinStatus(), suggestions: suggestions)
-    }
+    router.get("v1/join") { [source] _, _ in try Self.json(await source.joinStatus()) }
     router.get("v1/members") { [source] _, _ in
       let members = try await Self.members(of: source)
       var response = try Self.json(members)
       if let name = HTTPFields.Element.Name("X-Total-Count") { response.headers[name] = "\(members.count)" }
       return response
     }
-    router.get("v1/sd") { [source, suggestions] request, context in
+    router.get("v1/sd") { [source] request, context in
       let text = request.uri.queryParameters["port"]
       guard let port = text.map({ UInt16($0) }) ?? context.localPort.flatMap(UInt16.init), port > 0 else {
         throw HTTPError(.badRequest, message: "invalid or missing port; add ?port=9100, for example")
       }
       // After an error, Prometheus keeps the last list. So it still monitors all members if this node is cut off.
       guard await source.joinStatus().isReady else {
-        let message = "this node is not ready; '\(ProgramName.current) join-status' shows the cause"
-        throw HTTPError(.serviceUnavailable, message: suggestions.completing(message))
+        let message = "this node is not ready; \(SuggestedCommand.text("join-status")) shows the cause"
+        throw HTTPError(.serviceUnavailable, message: message)
       }
       // With failed members, Prometheus notices that their programs do not answer.
       let isComplete = request.uri.queryParameters["failed"] == "true"
@@ -218,15 +214,12 @@ struct StatusServer: Sendable {
     }
   }
 
-  static func json(
-    _ value: some Encodable, status: HTTPResponse.Status = .ok, suggestions: SuggestedCommands = .unchanged
-  ) throws -> Response {
+  static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     let body = String(decoding: try encoder.encode(value), as: UTF8.self).escapingControlsInJSON
     return Response(
-      status: status, headers: [.contentType: "application/json"],
-      body: ResponseBody(byteBuffer: ByteBuffer(string: suggestions.completing(json: body))))
+      status: status, headers: [.contentType: "application/json"], body: .init(byteBuffer: ByteBuffer(string: body)))
   }
 }
 

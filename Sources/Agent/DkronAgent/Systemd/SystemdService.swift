@@ -2,7 +2,6 @@ internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
 internal import LocalSystem
-internal import PeerDiscovery
 internal import ServiceLifecycle
 internal import Synchronization
 
@@ -44,7 +43,8 @@ struct SystemdService: Service {
       let remedy = join.diagnosis.findings.first { [.program, .programStarting].contains($0.kind) }?.remedy
       text += remedy.map { " | \($0)" } ?? ""
     } else if join.phase != .joined, let attempt = join.attempts.first, attempt.number != nil {
-      text = "\(attempt.event) \(attempt.details)"
+      let failure = join.entries.first { $0.hasFailed == true }.map { " | \($0.entry): \($0.result)" }
+      text = "\(attempt.event) \(attempt.details)\(failure ?? "")"
     }
     return UntrustedText.excerpt(text, limit: statusLimit)
   }

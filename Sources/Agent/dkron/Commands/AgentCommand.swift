@@ -39,9 +39,9 @@ struct AgentCommand: AsyncParsableCommand {
     let threshold = LogThreshold(loaded[Settings.logLevel])
     let log = LogWriter(style: style)
     let feed = LogFeed()
-    let suggestions = SuggestedCommands(ofAgentIn: loaded[Settings.dataDirectory])
+    SuggestedCommand.aim(at: environment.target(ofAgentIn: loaded[Settings.dataDirectory]))
     let logger = Logger(label: "dkron") { _ in
-      AgentLogHandler(style: style, threshold: threshold, feed: feed, suggestions: suggestions, write: log.write)
+      AgentLogHandler(style: style, threshold: threshold, feed: feed, write: log.write)
     }
     var failure: CommandFailure?
     do {

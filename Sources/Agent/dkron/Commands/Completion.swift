@@ -1,6 +1,6 @@
 import ArgumentParser
 import DkronAgent
-import LocalSystem
+import JoinPrimitives
 
 struct Completion: ParsableCommand {
   static let configuration = CommandConfiguration(

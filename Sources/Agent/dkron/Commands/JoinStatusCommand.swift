@@ -1,6 +1,5 @@
 import ArgumentParser
 import DkronAgent
-import JoinPrimitives
 
 struct JoinStatusCommand: AsyncParsableCommand {
   private struct Answer {
@@ -39,7 +38,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
   private func ask(_ agent: LocalAgent) async throws(CommandFailure) -> Answer {
     let (status, text) = try await agent.fetch(JoinStatus.self, from: "/v1/join")
     let width = StandardOutput.isTerminal ? FindingText.terminalWidth : nil
-    let summary = JoinStatusText(status: status, palette: .standard, width: width, suggestions: agent.suggestions)
+    let summary = JoinStatusText(status: status, palette: .standard, width: width)
     return Answer(status: status, text: json ? text + "\n" : summary.text)
   }
 

@@ -2,7 +2,6 @@ import ArgumentParser
 import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 
 struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,7 @@
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
-import JoinMembership
-import LocalSystem
+import JoinPrimitives
 
 struct Leave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -23,7 +22,7 @@ struct Leave: AsyncParsableCommand {
     }
     // Until it has read its program, a sidecar knows only the host name.
     let name = status.membershipError == nil || status.peers > 0 ? status.node : "NAME"
-    let command = LocalFacts(program: ProgramName.current).forceLeave(name)
+    let command = SuggestedCommand.Target().command("force-leave \(name.asArgument)")
     StandardOutput.write(
       """
       The sidecar has stopped. It cannot make its program leave, which stays in the cluster.

@@ -1,7 +1,7 @@
 import ArgumentParser
 import DkronAgent
 import JoinMembership
-import LocalSystem
+import JoinPrimitives
 
 struct Members: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -17,12 +17,12 @@ struct OkToStop: AsyncParsableCommand {
   func run() async throws {
     let deadline = try ContinuousClock.now + (wait.map(Duration.init(waitOption:)) ?? .zero)
     let agent = try await local.agentToRead()
-    var lastReason: String?
+    var last: StopVerdict?
     while true {
       let isLastTry = ContinuousClock.now >= deadline
       do {
         guard let verdict = try await agent.stopVerdict() else { break }
-        if verdict.reason != exchange(&lastReason, with: verdict.reason) {
+        if verdict != exchange(&last, with: verdict) {
           StandardOutput.write("\(verdict.isSafe ? "ok" : "not ok") to stop: \(verdict.reason.escapingControls)\n")
         }
         if verdict.isSafe { return }

@@ -1,8 +1,8 @@
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
+import JoinPrimitives
 import JoinProviders
-import LocalSystem
 
 struct Providers: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,5 +1,6 @@
 import ArgumentParser
 import DkronAgent
+import JoinPrimitives
 import LocalSystem
 
 struct Template: ParsableCommand {

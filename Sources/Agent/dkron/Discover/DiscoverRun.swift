@@ -51,7 +51,7 @@ struct DiscoverRun: Sendable {
       if isProbing {
         for await outcome in dialer.probe(seeds) {
           // A probe that succeeds has the result `joined`.
-          let result = outcome.result.isJoined ? DiscoverOutput.answers : AttemptLine.describe(outcome.result)
+          let result = outcome.dialResult.isJoined ? DiscoverOutput.answers : outcome.dialResult.text
           await output.add(outcome.seed, from: text, probe: result)
         }
       } else {

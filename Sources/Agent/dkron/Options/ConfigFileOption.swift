@@ -1,6 +1,6 @@
 import AgentConfiguration
 import ArgumentParser
-import LocalSystem
+import JoinPrimitives
 
 /// The option `--config` of all commands that read the configuration.
 struct ConfigFileOption: ParsableArguments {

@@ -1,6 +1,5 @@
 import CCurl
 import JoinDiscovery
-import JoinPrimitives
 import LocalSystem
 
 // Why a proxy has not passed on a request. The messages are the same for all kinds of proxies.

@@ -1,5 +1,4 @@
 import FoundationEssentials
-import JoinDiscovery
 package import LocalSystem
 
 /// A folder with certificates.

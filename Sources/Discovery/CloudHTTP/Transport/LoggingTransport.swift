@@ -1,6 +1,5 @@
 package import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 package import Logging
 import Synchronization
 

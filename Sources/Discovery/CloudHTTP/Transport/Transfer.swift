@@ -1,7 +1,6 @@
 import CCurl
 import Glibc
 import JoinDiscovery
-import JoinPrimitives
 
 /// One request in a multi handle of libcurl. Only the thread of that handle uses it.
 final class Transfer {

@@ -141,7 +141,8 @@ package final class UsedSecrets: Sendable {
   package func mask(_ error: DiscoveryError) -> DiscoveryError {
     let mask = currentMask
     var masked = error
-    masked.message = mask.apply(to: error.message)
+    masked.cause = mask.apply(to: error.cause)
+    masked.notes = error.notes.map { mask.apply(to: $0) }
     masked.remedy = mask.apply(to: error.remedy)
     return masked
   }

@@ -5,10 +5,9 @@ package struct EntryValidator: Sendable {
   let registry: ProviderRegistry
   let environment: Environment
   let files: any FileSystem
-  let checkTemplate: @Sendable (String) -> String?
+  package let checkTemplate: @Sendable (String) -> String?
 
-  /// Creates a validator. `checkTemplate` returns the mistake in an address template, as `mistake` or
-  /// `mistake; remedy`, or nil if the template is valid.
+  /// Creates a validator. `checkTemplate` returns the mistake in an address template, or nil if it is valid.
   package init(
     registry: ProviderRegistry, environment: Environment, files: any FileSystem,
     checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
@@ -30,20 +29,13 @@ package struct EntryValidator: Sendable {
     case .host: return []
     case .query(let name, _): return QueryValidation(of: entry, provider: name, by: self).problems
     case .template(let text):
-      guard let (message, remedy) = templateProblem(text) else { return [] }
+      guard let mistake = checkTemplate(text) else { return [] }
       return [
         EntryError(
-          .badTemplate, "the address template is invalid: \(message)", in: RedactedEntry(text, using: registry),
-          remedy: remedy)
+          .badTemplate, "the address template is invalid: \(mistake)", in: RedactedEntry(text, using: registry),
+          remedy: "")
       ]
     }
-  }
-
-  /// Returns the mistake in an address template and the remedy, or nil if the template is valid.
-  package func templateProblem(_ text: String) -> (message: String, remedy: String)? {
-    guard let problem = checkTemplate(text) else { return nil }
-    guard let separator = problem.firstRange(of: "; ") else { return (problem, "correct the template") }
-    return (String(problem[..<separator.lowerBound]), String(problem[separator.upperBound...]))
   }
 
   /// Resolves a cloud query: reads its references and environment variables, and checks the values.

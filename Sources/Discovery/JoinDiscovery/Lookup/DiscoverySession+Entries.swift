@@ -79,6 +79,7 @@ extension DiscoverySession {
           // A refused password must still slow down the retries.
           if !error.mayLockAccount { try checkFiles() }
           error.nameFaultyCredential(among: query.options, in: context.environment)
+          error.status = error.response?.status
           // These may contain secrets, and are no longer needed.
           error.response = nil
           error.invalidHeaderValue = nil
@@ -151,12 +152,12 @@ extension DiscoverySession {
 
   private func lookup(for host: HostPort) -> Lookup {
     Lookup(source: "dns", timeout: Self.hostTimeout, rowNoun: nil) { timeLimit, report throws(DiscoveryError) in
-      try await reportAddresses(of: host, timeLimit: timeLimit, report: report)
+      try await reportAddresses(of: host, isEntry: true, timeLimit: timeLimit, report: report)
     }
   }
 
   private func reportAddresses(
-    of host: HostPort, timeLimit: Duration, report: Lookup.PageHandler
+    of host: HostPort, isEntry: Bool = false, timeLimit: Duration, report: Lookup.PageHandler
   ) async throws(DiscoveryError) {
     let name: String
     switch host.host {
@@ -170,7 +171,7 @@ extension DiscoverySession {
         try await report(SeedPage(seeds: seeds, rowCount: seeds.count))
       }
     } catch let error as NameResolutionError {
-      throw DiscoveryError(error, in: "dns")
+      throw isEntry ? DiscoveryError(ofHostEntry: error) : DiscoveryError(error, in: "dns")
     } catch let error as DiscoveryError {
       throw error
     } catch {

@@ -71,10 +71,10 @@ package struct DiscoverySession: Sendable {
       }
     }
     let results = collector.results
-    error = await explained(results.error, unanswered: results.unansweredName, of: lookup) ?? error
+    error = await explained(results.error, unanswered: results.unansweredName) ?? error
     let query: ResolvedQuery? = lookup.query()
-    let defaults: [UsedDefault] = query?.options.defaults.all ?? []
-    error = error.map { $0.code == .cancelled ? $0 : $0.naming(defaults).caused(by: shortages.shortage) }
+    let alternatives: [Alternative] = query?.options.alternatives.all ?? []
+    error = error.map { $0.code == .cancelled ? $0 : $0.naming(alternatives).caused(by: shortages.shortage) }
     let meaning: EmptyResult? = query?.emptyResult
     var entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
@@ -84,7 +84,7 @@ package struct DiscoverySession: Sendable {
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
       explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
       listsMachines: meaning?.listsMachines == true)
-    entryReport.defaults = defaults
+    entryReport.alternatives = alternatives
     entryReport.narrowingVariables = query?.options.narrowingVariables ?? []
     entryReport.isIncomplete = results.hasGap && !collector.isComplete
     if let meaning, meaning.listsRunningMachines {
@@ -123,9 +123,7 @@ package struct DiscoverySession: Sendable {
   }
 
   /// Returns the error that has stopped a lookup. If it was waiting for a name then, the name servers are a suspect.
-  private func explained(_ error: DiscoveryError?, unanswered query: PendingNames.Query?, of lookup: Lookup) async
-    -> DiscoveryError?
-  {
+  private func explained(_ error: DiscoveryError?, unanswered query: PendingNames.Query?) async -> DiscoveryError? {
     guard let error, let query else { return error }
     var configuration = query.server.map(ResolverConfiguration.init(server:))
     if configuration == nil {
@@ -134,11 +132,8 @@ package struct DiscoverySession: Sendable {
       }
     }
     let silence = NameResolutionError(name: query.name, reason: .timedOut, configuration: configuration)
-    // Earlier steps of a query may have used up most of its time.
-    let remedies = [silence.remedy, lookup.moreTimeRemedy.map { "if it answers at all, \($0)" } ?? ""]
-    return DiscoveryError(
-      .timedOut, in: error.provider, "\(error.message), while waiting for \(query.name)\(silence.askedServers)",
-      remedy: remedies.filter { !$0.isEmpty }.joined(separator: "; "))
+    let cause = "\(error.cause), while waiting for \(query.name)\(silence.askedServers)"
+    return DiscoveryError(.timedOut, in: error.provider, cause, remedy: silence.remedy)
   }
 
   private func run(
@@ -169,12 +164,12 @@ package struct DiscoverySession: Sendable {
 }
 
 extension DiscoveryError {
-  /// Returns this error with the defaults that may have caused it. They do not explain a service that refuses a
-  /// request or fails.
-  fileprivate func naming(_ defaults: [UsedDefault]) -> DiscoveryError {
+  /// Returns this error with the alternatives that may avoid it. None helps if the service refuses a request or
+  /// fails.
+  fileprivate func naming(_ alternatives: [Alternative]) -> DiscoveryError {
     if [.denied, .noCredentials, .throttled, .serverFault].contains(code) { return self }
     var error: DiscoveryError = self
-    error.remedy = defaults.advice(for: .failure, after: remedy)
+    error.remedy = alternatives.advice(for: .failure, after: remedy)
     return error
   }
 
@@ -183,8 +178,9 @@ extension DiscoveryError {
     // An answer of the server is no consequence of a shortage, and may ask for a pause.
     let isAnswer = [.denied, .throttled].contains(code) || retryAfter != nil || isMissingName || mayLockAccount
     guard let shortage, !isAnswer else { return self }
-    let message: String =
-      message.lowercased().contains(shortage.cause.lowercased()) ? message : "\(message): \(shortage.cause)"
-    return DiscoveryError(code == .timedOut ? code : .unreachable, in: provider, message, remedy: shortage.remedy)
+    return DiscoveryError(
+      code == .timedOut ? code : .unreachable, in: provider, shortage.cause, remedy: shortage.remedy
+    )
+    .noting([message])
   }
 }

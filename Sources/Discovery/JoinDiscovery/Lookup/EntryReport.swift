@@ -44,8 +44,8 @@ package struct EntryReport: Sendable, Equatable {
   package var coverage: Coverage?
   /// Whether the lookup has seen that a part of the list is missing. It is false if `max=` is reached.
   package var isIncomplete: Bool = false
-  /// The defaults that have decided the result. `error` and `emptiness` already name those that concern them.
-  package var defaults: [UsedDefault] = []
+  /// What other options would have found. `error` and `emptiness` already name those that concern them.
+  package var alternatives: [Alternative] = []
   /// The environment variables that have limited where the lookup searched.
   var narrowingVariables: [String] = []
 
@@ -85,15 +85,16 @@ package struct EntryReport: Sendable, Equatable {
   }
 
   /// What an empty result has read, and what to check; nil if something was found, or the lookup failed.
-  package var emptiness: Explanation? {
+  package var whyEmpty: Explanation? {
     guard found == 0, error == nil else { return nil }
-    let counts =
-      rowCount == 0
-      ? "no \(rowNoun) matched" : [rowSummary, skippedSummary].compactMap(\.self).joined(separator: ", ")
-    let details = [counts.isEmpty ? nil : counts, origin, narrowing].compactMap(\.self)
-    let cause = details.isEmpty ? "nothing found" : "nothing found: \(details.joined(separator: "; "))"
-    return Explanation(cause, remedy: defaults.advice(for: .noOtherNode, after: explanation ?? ""))
+    let counts = [rowSummary, skippedSummary].compactMap(\.self).joined(separator: ", ")
+    let rows = rowCount == 0 ? "no \(rowNoun) matched" : counts.isEmpty ? "no address" : counts
+    let cause = [rows, origin, narrowing].compactMap(\.self).joined(separator: "; ")
+    return Explanation(cause, remedy: alternatives.advice(for: .noOtherNode, after: explanation ?? ""))
   }
+
+  /// The same as a whole sentence.
+  package var emptiness: Explanation? { whyEmpty.map { Explanation("nothing found: \($0.cause)", remedy: $0.remedy) } }
 
   private var narrowing: String? {
     narrowingVariables.isEmpty ? nil : "narrowed by \(narrowingVariables.joined(separator: " and "))"

@@ -22,9 +22,6 @@ struct Lookup: Sendable {
   /// Runs the lookup, which may take as long as `timeLimit`.
   let run: @Sendable (_ timeLimit: Duration, _ report: @escaping PageHandler) async throws(DiscoveryError) -> Void
 
-  /// How to give the lookup more time; nil for hosts and templates, which have no options.
-  var moreTimeRemedy: String? { rowNoun == nil ? nil : "allow more time with timeout=" }
-
   /// Returns the error at the deadline. `request` is what an HTTP request is waiting for then.
   func timeoutError(after timeLimit: Duration, pages: Int, request: String?) -> DiscoveryError {
     let duration = GoDuration.format(timeLimit)
@@ -33,11 +30,10 @@ struct Lookup: Sendable {
         .timedOut, in: source, "timed out after \(duration) while waiting for \(name)", remedy: remedy)
     }
     let progress = pages == 0 ? "no answer" : "only \(pages) \(pages == 1 ? "page" : "pages") of results"
-    let check: String =
-      request == nil ? "check that the service can be reached" : "check the service and the path to it"
-    let remedy = moreTimeRemedy.map { pages == 0 ? "\(check), or \($0)" : $0 } ?? ""
+    let remedy = pages == 0 ? "check the service and the path to it" : "allow more time with timeout="
     let step: String = request.map { ", while waiting for \($0)" } ?? ""
-    return DiscoveryError(.timedOut, in: source, "\(progress) within \(duration)\(step)", remedy: remedy)
+    return DiscoveryError(
+      .timedOut, in: source, "\(progress) within \(duration)\(step)", remedy: rowNoun == nil ? "" : remedy)
   }
 
   var cancellationError: DiscoveryError {

@@ -70,7 +70,10 @@ final class ResultCollector: Sendable {
       }
       results.found += newPage.seeds.count
       if page.isPartial, !page.isOnlyInDoubt { results.hasGap = true }
-      if results.found == maximum { newPage.isPartial = true }
+      if results.found == maximum {
+        newPage.isPartial = true
+        newPage.partialCause = "remove max="
+      }
       if newPage.isPartial { results.isPartial = true }
       results.rowCount += page.rowCount
       for (reason, count) in newPage.skipped {

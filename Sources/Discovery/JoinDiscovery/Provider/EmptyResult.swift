@@ -66,11 +66,7 @@ package struct EmptyResult: Sendable {
     if matching.isEmpty { return misreadTag ?? cause ?? advice }
     if let cause { return cause }
     let byFrequency = matching.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-    var remedies: [String] = []
-    for (reason, _) in byFrequency {
-      if let remedy = skipRemedies[reason], !remedies.contains(remedy) { remedies.append(remedy) }
-    }
-    return remedies.isEmpty ? nil : remedies.prefix(2).joined(separator: "; ")
+    return byFrequency.compactMap { skipRemedies[$0.key] }.first
   }
 
   /// Returns this meaning with the explanation of a tag in the entry that looks like a pattern or a list.

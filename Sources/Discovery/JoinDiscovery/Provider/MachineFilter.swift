@@ -26,7 +26,7 @@ public struct MachineFilter: Sendable {
   package let usesDefaultAddress: Bool
   private let provider: String
   /// Nil if the entry has a subnet, which leaves no choice to a default.
-  private let addressDefaults: AddressDefaults?
+  private let addressAlternatives: AddressAlternatives?
 
   /// Reads the options of an entry.
   ///
@@ -54,9 +54,8 @@ public struct MachineFilter: Sendable {
     usesDefaultAddress = isDefault && subnets.isEmpty
     provider = options.provider
     self.addressType = isDefault && !subnets.isEmpty ? nil : try? options.require(addressType)
-    addressDefaults =
-      subnets.isEmpty
-      ? AddressDefaults(addressType.spec, value: self.addressType, isDefault: isDefault, in: options.defaults) : nil
+    addressAlternatives =
+      subnets.isEmpty ? AddressAlternatives(hasDefaultType: isDefault, alternatives: options.alternatives) : nil
   }
 
   /// Whether the first private IPv4 address of a machine is its seed, whatever other addresses it has.
@@ -135,7 +134,7 @@ public struct MachineFilter: Sendable {
         && (subnets.isEmpty || subnets.contains { $0.contains(address) })
     }
     let address: IPAddress? = candidates.first(where: isSuitable)
-    addressDefaults?.record(address, amongPrivate: privateAddresses, andPublic: publicAddresses)
+    addressAlternatives?.record(address, amongPrivate: privateAddresses, andPublic: publicAddresses)
     return address.map { .seed(Seed($0, name: name)) } ?? .skipped(skipReason)
   }
 
@@ -154,7 +153,7 @@ public struct MachineFilter: Sendable {
 
   /// Returns the result for a machine with only public addresses, which the provider does not use by default.
   package func result(skipping publicAddresses: [IPAddress]) -> RowResult {
-    addressDefaults?.record(nil, amongPrivate: [], andPublic: publicAddresses)
+    addressAlternatives?.record(nil, amongPrivate: [], andPublic: publicAddresses)
     return .skipped("without a private address")
   }
 

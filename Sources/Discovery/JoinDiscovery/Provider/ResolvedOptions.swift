@@ -18,8 +18,8 @@ public struct ResolvedOptions: Sendable {
   private var values: [String: OptionValue]
   /// The values of `tag_key` and `tag_value`, if the provider has no `tag_key` of its own.
   private(set) var tagPair: (key: String, value: String)?
-  /// The defaults that decide the result of the lookup with these options.
-  package let defaults: DefaultsRecord = .init()
+  /// What the lookup with these options passes over because of their defaults.
+  package let alternatives: Alternatives = .init()
   /// Called with the key of each option that is read, so that tests can find options that are never read.
   var onRead: (@Sendable (String) -> Void)?
 

@@ -89,13 +89,9 @@ enum AWS: DiscoveryProvider {
           + "instances, and write service=ec2 without ecs_cluster and ecs_family")
     }
     let advice: String =
-      if options[autoScalingGroup]?.looksLikePattern == true {
-        "asg is no pattern, so * and ? match only themselves: write filter.tag:\(AutoScalingGroup.tagKey)=PATTERN instead"
-      } else if options.tags.isEmpty {
-        "check the spelling and case of asg and filter.NAME, the region and the account"
-      } else {
-        "check the spelling and case of the tag on the instances, the region and the account"
-      }
+      options[autoScalingGroup]?.looksLikePattern == true
+      ? "asg is no pattern, so * and ? match only themselves: write filter.tag:\(AutoScalingGroup.tagKey)=PATTERN instead"
+      : "check the spelling and case of \(options.tags.isEmpty ? "asg and filter.NAME" : "the tag"), and the region"
     return .machines(advice, insteadOfPatterns: "for a pattern, write filter.tag:NAME=PATTERN instead")
   }
 
@@ -106,10 +102,6 @@ enum AWS: DiscoveryProvider {
     var filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     let service = try options.require(service)
     let aws = try await AWSContext(options, in: context)
-    if !options.isPresent(region), !options.isPresent(regions) {
-      let choice: String = "only region \(aws.region.name) is searched"
-      options.defaults.add(UsedDefault(regions.spec, choice, explains: [.noOtherNode]))
-    }
     if var group = options[autoScalingGroup] {
       if group == "self" { group = try await AutoScalingGroup.current(options, in: aws) }
       filter.tags.append((AutoScalingGroup.tagKey, [group]))

@@ -84,8 +84,7 @@ struct AWSClient: Sendable {
       return "\(check)\(variant), and that the name servers resolve public names"
     }
     guard error.cause == .noRoute, !aws.usesDualStack else { return nil }
-    let usualRemedy = DiscoveryError(error, in: AWS.declaration.name).remedy
-    return "\(usualRemedy); on a machine without IPv4, add use_dualstack=true"
+    return "check the routes of this machine; without IPv4, add use_dualstack=true"
   }
 
   private func httpRequest(for request: AWSRequest, as identity: AWSIdentity) -> CloudRequest {

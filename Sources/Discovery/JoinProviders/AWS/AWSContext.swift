@@ -95,11 +95,10 @@ struct AWSContext: Sendable {
         try await currentRegion(metadata, in: context)
       }
     } catch {
-      throw AWS.error(
-        error.code,
-        "cannot determine the region: region=, AWS_REGION, AWS_DEFAULT_REGION and \(profile) do not set it, and "
-          + error.message,
-        remedy: "add region=… to the entry" + (error.remedy.isEmpty ? "" : ", or \(error.remedy)"))
+      // Without a metadata service, this is probably no EC2 instance.
+      let other = error.code == .unreachable || error.remedy.isEmpty ? "" : ", or \(error.remedy)"
+      throw AWS.error(error.code, "no region is set, and \(error.cause)", remedy: "add region=… to the entry\(other)")
+        .noting(["none in region=, AWS_REGION, AWS_DEFAULT_REGION or \(profile)"] + error.notes)
     }
   }
 

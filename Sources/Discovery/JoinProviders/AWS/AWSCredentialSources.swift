@@ -20,8 +20,7 @@ enum AWSCredentialSources {
     let chain = CredentialChain(
       provider: AWS.declaration.name,
       sources: [entry(options)] + configuredSources + [container(in: aws), instance(in: aws)],
-      remedy: "add access_key_id= and secret_access_key= to the entry, set AWS_ACCESS_KEY_ID and "
-        + "AWS_SECRET_ACCESS_KEY, or give the instance, task or pod an IAM role")
+      remedy: "give the instance, task or pod an IAM role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     let credentials: AWSCredentialsProvider = { () throws(DiscoveryError) in
       try await chain.resolve(in: aws.context).credential
     }

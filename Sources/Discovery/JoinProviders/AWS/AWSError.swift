@@ -74,11 +74,9 @@ struct AWSError: Sendable {
     let keyRemedy =
       identity.lacksSessionToken
       ? "add the session token: an access key ID that begins with ASIA is temporary, and needs one"
-      : "check that the access key exists, is active and matches the secret access key, and that region \(region) is "
-        + "the right one and is enabled for the account"
+      : "check that the access key exists and has this secret access key, and that region \(region) is enabled"
     // EC2 also returns AuthFailure and RequestExpired for expired credentials.
-    let expiryHint =
-      identity.isTemporary ? "; if that does not help, the access key has expired: \(identity.expiryRemedy)" : ""
+    let expiryHint = identity.isTemporary ? "; a temporary access key may also have expired" : ""
     let expiredKeyRemedy = identity.isTemporary ? identity.expiryRemedy : ""
     let clockHint = isClockRight ? "" : ", and check the clock of this machine"
     return ErrorTable(

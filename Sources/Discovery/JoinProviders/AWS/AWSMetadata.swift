@@ -24,17 +24,12 @@ struct EC2Metadata: Sendable {
     if environment.isTrue("AWS_EC2_METADATA_DISABLED") { return nil }
     // Version 1 of the service works without a token.
     let v1DisabledVariable = "AWS_EC2_METADATA_V1_DISABLED"
-    let hopLimitRemedy = "if this process runs in a container, set the metadata hop limit of the instance to 2"
-    let requiresToken = environment.isTrue(v1DisabledVariable)
-    // The hop limit affects only the response with the token. If a request without one gets no answer either, it is not
-    // the cause.
-    let enablingRemedy = "enable the metadata service if this is an EC2 instance"
     let url = try Self.chosenURL(environment)
     var service = InstanceMetadataClient.Service(
       name: "the metadata service of EC2", url: url ?? Self.ipv4URL, tokenHeader: "X-aws-ec2-metadata-token",
-      tokenRequiredBy: requiresToken ? v1DisabledVariable : nil,
-      unreachableRemedy: requiresToken ? "\(enablingRemedy); \(hopLimitRemedy)" : enablingRemedy,
-      tokenTimeoutRemedy: "\(hopLimitRemedy), or run the container on the host network")
+      tokenRequiredBy: environment.isTrue(v1DisabledVariable) ? v1DisabledVariable : nil,
+      unreachableRemedy: "enable the metadata service if this is an EC2 instance",
+      tokenTimeoutRemedy: "if this process runs in a container, set the metadata hop limit of the instance to 2")
     if url == nil { service.otherURL = Self.ipv6URL }
     client = InstanceMetadataClient(service, provider: AWS.declaration.name, in: context)
   }

@@ -144,7 +144,7 @@ extension AWSProfileChain {
         }
       switch try await source.load(aws.context) {
       case .found(let credentials, _): return credentials
-      case .absent(let reason):
+      case .absent(let reason, _):
         throw AWS.error(
           .noCredentials, "\(baseProfile) has the credential_source \(credentialSource.rawValue), but \(reason)",
           remedy: "correct credential_source in \(baseProfile), or the environment of this process")

@@ -13,7 +13,7 @@ enum AutoScalingGroup {
         try await load(options, in: aws)
       }
     } catch var error {
-      error.message = "cannot determine the Auto Scaling group of this instance: \(error.message)"
+      error.cause = "cannot determine the Auto Scaling group of this instance: \(error.cause)"
       error.remedy =
         "write the name of the group instead of asg=self" + (error.remedy.isEmpty ? "" : ", or \(error.remedy)")
       throw error

@@ -1,5 +1,4 @@
 import JoinDiscovery
-import JoinPrimitives
 
 /// A search in one region, or in several regions at the same time.
 struct RegionSearch: Sendable {
@@ -43,29 +42,25 @@ struct RegionSearch: Sendable {
     if let error = combinedError(errors) { throw error }
   }
 
-  /// Returns one error that names each cause with its regions and its remedy; nil if no region has failed.
+  /// Returns the error that decides about the next attempt, with the others as notes; nil if no region has failed.
   private func combinedError(_ errors: [AWSRegion: DiscoveryError]) -> DiscoveryError? {
-    var failures: [(cause: String, regions: [String], error: DiscoveryError)] = []
+    var failures: [(regions: [String], error: DiscoveryError)] = []
     for region in regions {
       guard let error = errors[region] else { continue }
-      // The messages of AWS for one code differ in details such as the ID of the request.
-      let cause = (error.awsCode ?? error.message).withRemedy(error.remedy).replacing(region.name, with: "")
-      if let index = failures.firstIndex(where: { $0.cause == cause }) {
+      if let index = failures.firstIndex(where: { ($0.error.code, $0.error.awsCode) == (error.code, error.awsCode) }) {
         failures[index].regions.append(region.name)
       } else {
-        failures.append((cause, [region.name], error))
+        failures.append(([region.name], error))
       }
     }
     var causes = failures.map { failure in
       var error = failure.error
-      error.message = "cannot search \(failure.regions.joined(separator: ", ")): \(error.message)"
+      error.cause = "cannot search \(failure.regions.joined(separator: ", ")): \(error.cause)"
       return error
     }
     if causes.isEmpty { return nil }
-    // This error decides about the next attempt. Its message is the last one, so that its remedy follows it.
-    var error = causes.remove(at: causes.firstIndex(where: \.mayLockAccount) ?? 0)
-    error.message = (causes.map(\.summary) + [error.message]).joined(separator: "; ")
-    return error
+    let error = causes.remove(at: causes.firstIndex(where: \.mayLockAccount) ?? 0)
+    return error.noting(causes.map(\.summary))
   }
 
   /// Searches one region. `report` can only be called in the task of the caller, so the pages go there as events.

@@ -69,10 +69,10 @@ extension AzureCredential {
       case "managedidentitycredential": [managedIdentity(options), others]
       default: [others]
       }
+    let login = Source(name: "the login of az") { _ in .absent(reason: "it is never used") }
     return CredentialChain(
-      provider: Azure.declaration.name, sources: [entry(options)] + sources,
-      remedy: "add tenant_id=, client_id= and secret_access_key= to the entry, or give the machine a managed identity "
-        + "with the Reader role; the login of az is not used")
+      provider: Azure.declaration.name, sources: [entry(options)] + sources + [login],
+      remedy: "give the machine a managed identity, or add tenant_id=, client_id= and secret_access_key=")
   }
 
   private static func entry(_ options: ResolvedOptions) -> Source {
@@ -132,7 +132,7 @@ extension AzureCredential {
       } catch {
         if error.code == .unreachable { return .absent(reason: error.message) }
         // The service has answered, so the remedy for its identity applies.
-        if error.code == .noCredentials { return .absent(reason: error.summary) }
+        if error.code == .noCredentials { return .absent(reason: error.message, remedy: error.remedy) }
         throw error
       }
     }

@@ -76,12 +76,7 @@ struct AzureSearch {
       }
     }
     if let failure { throw failure }
-    if !hasMatch {
-      try await report(.empty(because: explainNoMatch()))
-    } else if machinesWithSeed.count == 1, case .tags(let tags) = target {
-      // That machine may be this one.
-      tags.recordDefault()
-    }
+    if !hasMatch { try await report(.empty(because: explainNoMatch())) }
   }
 
   private mutating func readLists(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError)
@@ -153,7 +148,6 @@ struct AzureSearch {
       return "a network interface has the tag, but no virtual machine: tag the machines, or write tag_on=nic; \(role)"
     }
     if try await tags.recordOtherPlaces(client.forOptionalLists) { return "the tag is in another place" }
-    tags.recordDefaults()
     return hasInterface ? "check the spelling and case of the tag; \(role)" : "\(role), and subscription_id"
   }
 

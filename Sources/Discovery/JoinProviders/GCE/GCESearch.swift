@@ -74,11 +74,9 @@ struct GCESearch {
       do {
         return try await get("aggregated/instances", query: query, resource: "instances")
       } catch {
-        // Only the error message shows which parameter was refused.
-        guard error.response?.status == 400 else { throw error }
-        if let fields, error.message.contains("field selection") {
+        if let fields, error.rejectsParameter("field selection") {
           refused.insert(fields)
-        } else if let filter, error.message.contains("filter") {
+        } else if let filter, error.rejectsParameter("filter") {
           refused.insert(filter)
         } else {
           throw error
@@ -112,7 +110,7 @@ struct GCESearch {
       do throws(DiscoveryError) {
         page = try await get("zones", query: query, resource: "zones")
       } catch {
-        guard error.response?.status == 400, error.message.contains("filter") else { throw error }
+        guard error.rejectsParameter("filter") else { throw error }
         throw GCE.error(
           .configuration, "zone_pattern=\(pattern) is invalid: \(error.message)",
           remedy: "write a regular expression in RE2 syntax, such as us-(west|east).*")
@@ -195,5 +193,12 @@ struct GCESelection: Sendable {
 
   private static func joined(_ filters: [String], by operation: String) -> String {
     filters.count == 1 ? filters[0] : filters.map { "(\($0))" }.joined(separator: " \(operation) ")
+  }
+}
+
+extension DiscoveryError {
+  /// Returns whether Google has refused a parameter of the request. Only the words of its response show which one.
+  fileprivate func rejectsParameter(_ words: String) -> Bool {
+    response.map { $0.status == 400 && $0.body.contains(words.utf8) } ?? false
   }
 }

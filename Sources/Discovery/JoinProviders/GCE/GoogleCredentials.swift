@@ -113,8 +113,7 @@ extension GoogleCredentials {
     Chain(
       provider: GCE.declaration.name,
       sources: [entry(credentialsFile), environment, gcloud, instance(metadata)],
-      remedy: "add credentials_file=… to the entry, set GOOGLE_APPLICATION_CREDENTIALS, run gcloud auth "
-        + "application-default login, or give the instance a service account with the Compute Viewer role")
+      remedy: "give the instance a service account with the Compute Viewer role, or add credentials_file=…")
   }
 
   private static func entry(_ path: String?) -> Chain.Source {

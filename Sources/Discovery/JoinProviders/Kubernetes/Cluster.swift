@@ -167,7 +167,7 @@ extension Cluster {
     } catch {
       // The remedy of the chain is that for a token that is not mounted.
       let remedy = error.reason == .notFound ? "" : error.remedy(or: "add kubeconfig=")
-      return .absent(reason: "\(error)".withRemedy(remedy))
+      return .absent(reason: "\(error)", remedy: remedy)
     }
     let isIPv6 = host.contains(":")
     let server = isIPv6 ? "https://[\(host)]:\(port)" : "https://\(host):\(port)"

@@ -45,7 +45,7 @@ struct EndpointSlice: KubernetesObject {
 
   func results(for selection: PodSelection) -> [RowResult] {
     let port = gossipPorts.first { $0 == selection.joinPort } ?? gossipPorts.min()
-    selection.recordPodAddress(but: "label_selector= with host_network=true", gives: "those of their hosts")
+    selection.recordPodAddress(but: "label_selector= with host_network=true", gives: "the addresses of the pods' hosts")
     return endpoints.map { endpoint in
       if endpoint.isTerminating { return .skipped(PodSelection.terminating) }
       return selection.result(

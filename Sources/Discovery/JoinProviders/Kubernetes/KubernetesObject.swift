@@ -70,9 +70,6 @@ struct PodSelection: Sendable {
   static let terminating: String = "terminating"
   static let withoutAddress: String = "without an address yet"
   static let withoutHostName: String = "without a host name"
-  private static let podAddresses: UsedDefault = .init(
-    Kubernetes.hostNetwork.spec, "the addresses of the pods are used, which may work only inside their cluster",
-    explains: [.noAnswer])
 
   let filter: MachineFilter
   /// Whether to use the address and ports of the pod's host.
@@ -94,7 +91,7 @@ struct PodSelection: Sendable {
   /// Records that the address of a pod is used, if that may be why it does not answer. `setting` would use its host.
   func recordPodAddress(but setting: String, gives hostAddress: String) {
     guard mayBeOutside, !options.isPresent(Kubernetes.hostNetwork) else { return }
-    options.defaults.add(Self.podAddresses, but: setting, gives: hostAddress)
+    options.alternatives.add(setting, gives: hostAddress, for: .noAnswer)
   }
 
   /// Returns the seed or host name for a pod, or why it is skipped. The first address is the primary one.

@@ -52,10 +52,9 @@ struct ObjectSearch<Object: KubernetesObject> {
         try await readList(report: report)
       } catch {
         guard error.response?.status == 403 else { throw error }
-        refusal.message += ", nor in namespace \(own)"
-        if error.remedy != refusal.remedy, !error.remedy.isEmpty, !refusal.remedy.isEmpty {
-          refusal.remedy = "\(error.remedy); or \(refusal.remedy)"
-        }
+        refusal.cause += ", nor in namespace \(own)"
+        // The permission for one namespace is enough.
+        if !error.remedy.isEmpty { refusal.remedy = error.remedy }
         throw refusal
       }
     }

@@ -67,7 +67,7 @@ struct Pod: KubernetesObject {
       return .skipped(usesHost ? Self.withoutHostPort : Self.withoutPort)
     }
     if let host = hostAddresses[0], let own = ownAddresses[0], host != own {
-      selection.recordPodAddress(but: "host_network=true", gives: host)
+      selection.recordPodAddress(but: "host_network=true", gives: "the address of the pod's host, \(host)")
     }
     let podName = metadata?.dnsName(hostname: hostname, subdomain: subdomain)
     return selection.result(

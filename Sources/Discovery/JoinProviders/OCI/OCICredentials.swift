@@ -133,7 +133,7 @@ extension OCICredentials {
     do throws(DiscoveryError) {
       return .found(try await OCIInstancePrincipal(in: context).credentials(), origin: "the identity of this instance")
     } catch {
-      if OCIInstancePrincipal.isOtherCloud(error) { return .absent(reason: error.message) }
+      if error.isOutsideCloud { return .absent(reason: error.message) }
       throw error
     }
   }

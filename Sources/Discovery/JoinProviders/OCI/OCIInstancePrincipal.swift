@@ -25,8 +25,6 @@ struct OCIInstancePrincipal: Sendable {
     let token: String
   }
 
-  private static let failedProbe: String = "cannot use the metadata service of Oracle Cloud"
-
   private let context: DiscoveryContext
   private let clockSkew: ClockSkew
   private let cachedCredentials: ExpiringValue<OCICredentials>
@@ -36,9 +34,6 @@ struct OCIInstancePrincipal: Sendable {
     clockSkew = .of(OCI.declaration.name, service: "Oracle Cloud", in: context)
     cachedCredentials = OCI.cached("instance", in: context)
   }
-
-  /// Returns whether an error means that the metadata service has not described an instance of Oracle Cloud.
-  static func isOtherCloud(_ error: DiscoveryError) -> Bool { error.message.hasPrefix(failedProbe) }
 
   /// Returns a token with its key.
   func credentials() async throws(DiscoveryError) -> OCICredentials {
@@ -126,8 +121,10 @@ struct OCIInstancePrincipal: Sendable {
     } catch {
       // Other clouds have a metadata service at the same address, which refuses the request.
       if Task.isCancelled || error.code == .throttled || error.code == .serverFault { throw error }
-      let failure = isProbe ? Self.failedProbe : "cannot read the identity of this instance"
-      throw OCI.error(.unreachable, "\(failure): \(error.message)", remedy: "")
+      let action = isProbe ? "use the metadata service of Oracle Cloud" : "read the identity of this instance"
+      var failure = OCI.error(.unreachable, "cannot \(action): \(error.message)", remedy: "")
+      failure.isOutsideCloud = isProbe
+      throw failure
     }
   }
 }

@@ -14,13 +14,13 @@ struct Nova: Sendable {
   private let settings: OpenStackSettings
   private let keystone: Keystone
   private let client: CloudClient
-  private let defaults: DefaultsRecord
+  private let alternatives: Alternatives
 
-  init(_ settings: OpenStackSettings, defaults: DefaultsRecord, in context: DiscoveryContext)
+  init(_ settings: OpenStackSettings, alternatives: Alternatives, in context: DiscoveryContext)
     async throws(DiscoveryError)
   {
     self.settings = settings
-    self.defaults = defaults
+    self.alternatives = alternatives
     keystone = try await Keystone(settings, in: context)
     client = CloudClient(context, provider: OpenStack.declaration.name)
   }
@@ -69,7 +69,7 @@ struct Nova: Sendable {
     } else if settings.region != nil {
       throw unknownRegion(region, known: endpoints.compactMap(\.region))
     }
-    recordDefaults(choosing: endpoint, in: catalog)
+    recordAlternatives(choosing: endpoint, in: catalog)
     guard let url = URLParts(endpoint.url), url.query == nil else { throw Self.invalidURL }
     let identity = URLParts(settings.authURL)
     if url.isReadableOnNetwork, identity?.scheme != "http" || identity?.host != url.host {
@@ -83,21 +83,14 @@ struct Nova: Sendable {
   }
 
   /// Records the endpoints of the catalog that the defaults pass over.
-  private func recordDefaults(choosing endpoint: ComputeEndpoint, in catalog: [ComputeEndpoint]) {
-    let interface = UsedDefault(OpenStack.interface.spec, "the catalog's public endpoint is used", explains: [.failure])
-    let region = UsedDefault(
-      OpenStack.region.spec, "only region \(UntrustedText.excerpt(endpoint.region ?? "", limit: 40)) is searched",
-      explains: [.failure, .noOtherNode])
-    let others: [ComputeEndpoint] = catalog.filter { $0.url != endpoint.url }
-    if !settings.hasDefaultInterface || !others.contains(where: { $0.region == endpoint.region }) {
-      defaults.add(UsedDefault(OpenStack.computeEndpoint.spec, "the catalog's URL is used", explains: [.failure]))
-    }
-    for other in others {
+  private func recordAlternatives(choosing endpoint: ComputeEndpoint, in catalog: [ComputeEndpoint]) {
+    for other in catalog where other.url != endpoint.url {
       guard let origin = URLParts(other.url)?.origin else { continue }
       if other.region == endpoint.region, settings.hasDefaultInterface {
-        defaults.add(interface, but: "interface=\(other.interface)", gives: origin)
+        alternatives.add("interface=\(other.interface)", gives: origin, for: .failure)
       } else if let name = other.region, other.interface == endpoint.interface, settings.region == nil {
-        defaults.add(region, but: "region=\(name)", gives: origin)
+        alternatives.add("region=\(name)", gives: origin, for: .failure)
+        alternatives.add("region=\(name)", gives: origin, for: .noOtherNode)
       }
     }
   }

@@ -104,7 +104,7 @@ enum OpenStack: DiscoveryProvider {
     // These warnings also help if the lookup then fails.
     if !settings.warnings.isEmpty { try await report(SeedPage(warnings: settings.warnings)) }
     let context: DiscoveryContext = try await tls.apply(options, over: settings.tls, to: context, report: report)
-    let nova = try await Nova(settings, defaults: options.defaults, in: context)
+    let nova = try await Nova(settings, alternatives: options.alternatives, in: context)
 
     try await PaginationGuard.forEachPage(provider: declaration.name) { marker throws(DiscoveryError) in
       let (page, endpoint) = try await nova.servers(after: marker)

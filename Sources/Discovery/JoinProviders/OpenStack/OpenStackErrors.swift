@@ -1,6 +1,5 @@
 import CloudHTTP
 import JoinDiscovery
-import JoinPrimitives
 
 extension ErrorClassification {
   /// Explains an error response from Keystone. `project` is the one that the request has asked for.

@@ -2,7 +2,6 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 
 /// Finds Instances, the virtual machines of Scaleway, by region and tag.
 ///

@@ -34,7 +34,7 @@ final class AlternativeHosts: Sendable {
       return value
     } catch {
       guard error.response == nil, [.unreachable, .timedOut].contains(error.code) else { throw error }
-      failure.message += ", and \(error.message)"
+      failure.cause += ", and \(error.cause)"
       throw failure
     }
   }

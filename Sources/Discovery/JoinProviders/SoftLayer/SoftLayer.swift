@@ -44,9 +44,8 @@ enum SoftLayer: DiscoveryProvider {
   ) async throws(DiscoveryError) {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     if !options.isPresent(endpoint) {
-      options.defaults.add(
-        UsedDefault(endpoint.spec, "the public API is used", explains: [.failure]),
-        but: "endpoint=https://api.service.softlayer.com/rest/v3.1", gives: "the one in the private network")
+      options.alternatives.add(
+        "endpoint=https://api.service.softlayer.com/rest/v3.1", gives: "the API in the private network", for: .failure)
     }
     // SoftLayer's own tools can also use XML-RPC, which each of its hosts offers beside REST.
     let given = try options.require(endpoint)

@@ -50,9 +50,9 @@ extension GossipNode {
     joins[id] = JoinProgress(id: id, seed: seed, terms: terms)
     if !departure.isRunning {
       let reason = departure.nextAddress == nil ? "this node is leaving" : "this node is changing its address"
-      finishJoin(id, .failed(reason: reason))
+      finishJoin(id, .failed(.general(reason)))
     } else if joins.count > GossipLimits.joins {
-      finishJoin(id, .failed(reason: "too many joins are running; try again later"))
+      finishJoin(id, .failed(.general("too many joins are running")))
     } else if seed.hasSameEndpoint(as: configuration.address) {
       finishJoin(id, .thisNode)
     } else {
@@ -65,11 +65,11 @@ extension GossipNode {
     _ purpose: OutgoingStream.Purpose, to address: PeerAddress, timeout: Duration? = nil, for id: JoinID
   ) {
     if !open(purpose, to: address, timeout: timeout) {
-      finishJoin(id, .failed(reason: "too many streams are open; try again later"))
+      finishJoin(id, .failed(.general("too many streams are open")))
     }
   }
 
-  mutating func finishJoin(_ id: JoinID, _ result: SeedOutcome.Result) {
+  mutating func finishJoin(_ id: JoinID, _ result: DialResult) {
     guard joins[id] != nil else { return }
     removeJoin(id)
     emit(.joinFinished(id, result))
@@ -119,7 +119,9 @@ extension GossipNode {
     if others.isEmpty, state.nodes.count == 1, record?.state.isDeadOrLeft == false { return finishJoin(id, .thisNode) }
     // A node that stops still answers for a moment, and then refuses connections.
     if others.isEmpty || isLeaving(join.seed, according: state) { return finishJoin(id, .refused) }
-    if let conflict = versionConflict(with: state.nodes) { return finishJoin(id, .otherCluster(reason: conflict)) }
+    if let conflict = versionConflict(with: state.nodes) {
+      return finishJoin(id, .otherCluster(.otherCluster(conflict)))
+    }
     guard admit(state, to: &join) else { return }
     let members = others.prefix(JoinProgress.maximumMembers)
     join.memberNames = Set(members.map(\.name))
@@ -173,7 +175,7 @@ extension GossipNode {
     }
     joins[id]?.seedView = nil
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
-      return finishJoin(id, .otherCluster(reason: conflict))
+      return finishJoin(id, .otherCluster(.otherCluster(conflict)))
     }
     // Another seed may have brought these members after the announcement, and this node has not passed them on.
     if departure.isRunning, hasManyMembers(missingIn: state) { open(.pushPull(isJoin: true), to: join.seed) }
@@ -283,7 +285,7 @@ extension GossipNode {
       if logLimiter.noteUnreachable(from: join.seed) { log(.unreachableFrom(seed: join.seed)) }
       return finishJoin(id, .notPinged(at: configuration.address))
     }
-    let result: SeedOutcome.Result =
+    let result: DialResult =
       isCurrent(record.address)
       ? .notAlive(at: configuration.address) : .listedElsewhere(record.name, at: address(of: record))
     finishJoin(id, result)

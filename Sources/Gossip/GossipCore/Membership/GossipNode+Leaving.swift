@@ -33,7 +33,7 @@ extension GossipNode {
   private var hasLivePeers: Bool { peers.others.contains { !$0.state.isDeadOrLeft } }
 
   mutating func endJoins(because reason: String) {
-    for id in joins.keys.sorted(by: { $0.number < $1.number }) { finishJoin(id, .failed(reason: reason)) }
+    for id in joins.keys.sorted(by: { $0.number < $1.number }) { finishJoin(id, .failed(.general(reason))) }
   }
 
   private mutating func announceLeave() {

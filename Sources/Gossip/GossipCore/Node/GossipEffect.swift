@@ -16,7 +16,7 @@ package enum GossipEffect: Sendable, Equatable {
   /// Members have changed.
   case membersChanged([MemberChange])
   /// A join has ended with this result.
-  case joinFinished(JoinID, SeedOutcome.Result)
+  case joinFinished(JoinID, DialResult)
   /// A join has its verdict. `joinFinished` follows, at once unless the seed may be joined.
   case joinDecided(JoinID, JoinVerdict)
   /// This node has left. Its sockets can be closed.

@@ -74,7 +74,7 @@ package enum StreamEvent: Sendable {
   /// The other side of an outgoing stream speaks the protocol with this name. No event follows.
   case otherProtocol(String)
   /// The connection could not be opened or is broken, or its message was rejected. No event follows.
-  case failed(SeedOutcome.Result)
+  case failed(DialResult)
   /// The other side has closed the stream. No event follows.
   case closed
 }

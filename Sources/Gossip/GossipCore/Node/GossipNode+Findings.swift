@@ -1,4 +1,3 @@
-internal import HashTreeCollections
 package import JoinMembership
 
 /// A record that two live nodes were seen using the same name.

@@ -45,7 +45,7 @@ extension GossipNode {
     case .closed:
       close(id, isOpen: false)
       if case .joinPing(let join, let node) = stream.purpose { return greet(node, for: join) }
-      fail(stream, .closed(at: port(of: stream)))
+      fail(stream, .failed(.closed(at: port(of: stream))))
     }
   }
 
@@ -84,14 +84,14 @@ extension GossipNode {
       if departure.isLeavePending { beginLeave() }
     case (.joinRecheck(let id), .pushPull(let state)): handleRecheck(state, of: id)
     case (.witnessRead, .pushPull(let state)): handleWitnessState(state)
-    case (_, .error(let text)): fail(stream, SeedOutcome.Result(errorMessage: text))
+    case (_, .error(let text)): fail(stream, DialResult(errorMessage: text))
     default:
       counters.malformed += 1
       fail(stream, .notGossip("unexpected gossip message", at: port(of: stream)))
     }
   }
 
-  private mutating func fail(_ stream: OutgoingStream, _ result: SeedOutcome.Result) {
+  private mutating func fail(_ stream: OutgoingStream, _ result: DialResult) {
     switch stream.purpose {
     case .joinRead(let id), .joinAnnounce(let id): finishJoin(id, result)
     case .joinNameCheck(let id): endNameCheck(of: id, isAnswered: false)
@@ -120,7 +120,7 @@ extension GossipNode {
       return timers.schedule(.stream(id), at: now + .seconds(1))
     }
     close(id)
-    if let stream { fail(stream, stream.isConnected ? .silent(at: port(of: stream)) : .timedOut) }
+    if let stream { fail(stream, stream.isConnected ? .failed(.silent(at: port(of: stream))) : .timedOut) }
   }
 
   private mutating func write(_ message: StreamMessage, on id: StreamID) {

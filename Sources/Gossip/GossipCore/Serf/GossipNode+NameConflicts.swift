@@ -1,4 +1,3 @@
-internal import HashTreeCollections
 internal import JoinMembership
 internal import JoinPrimitives
 

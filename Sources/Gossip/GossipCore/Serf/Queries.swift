@@ -1,5 +1,3 @@
-internal import JoinMembership
-
 /// A request about encryption keys that this node has sent to all members.
 struct SentKeyRequest: Sendable {
   let request: KeyRingRequest

@@ -1,6 +1,6 @@
 internal import GossipCore
-internal import JoinCryptography
 internal import JoinMembership
+internal import JoinPrimitives
 internal import Logging
 
 /// Logs the events of a node.
@@ -33,55 +33,33 @@ struct GossipLog: Sendable {
   private static func line(for event: GossipLogEvent) -> (Logger.Level, message: String, fields: Logger.Metadata) {
     switch event {
     case .nameConflict(let name, let known, let claimed, let isLasting):
-      let remedy =
-        isLasting
-        ? "give one of them another node-name"
-        : "no action needed if the node has moved: members accept the new address after the old one has failed"
+      let hint = isLasting ? "give one of them another node-name" : "no action is needed if the node has moved"
       return (
-        .warning, "name conflict | \(remedy)", ["name": "\(name)", "address": "\(known)", "other": "\(claimed)"]
+        .warning, "name conflict", ["name": "\(name)", "address": "\(known)", "other": "\(claimed)", "hint": "\(hint)"]
       )
     case .nameConflictLost(let name, let votes, let answers):
-      return (
-        .error, "name conflict lost | most members know another node with this name; give this node another node-name",
-        ["name": "\(name)", "votes": "\(votes) of \(answers)"]
-      )
+      let hint = "give this node another node-name"
+      return (.error, "name conflict lost", ["name": "\(name)", "votes": "\(votes) of \(answers)", "hint": "\(hint)"])
     case .refuted(let reporter?, let incarnation):
       return (.debug, "refutation sent", ["reporter": "\(reporter)", "incarnation": "\(incarnation)"])
     case .refuted(nil, let incarnation):
-      return (
-        .debug, "refutation sent | members remember an earlier run of this node", ["incarnation": "\(incarnation)"]
-      )
+      let cause = "members remember an earlier run of this node"
+      return (.debug, "refutation sent", ["cause": "\(cause)", "incarnation": "\(incarnation)"])
     case .refutedOften(let address):
-      return (
-        .warning,
-        """
-        suspected repeatedly | members do not always reach this address; correct advertise-addr, or open the port for \
-        UDP and TCP
-        """, ["address": "\(address)"]
-      )
+      let hint = "correct advertise-addr, or open the port for UDP and TCP"
+      return (.warning, "suspected repeatedly", ["address": "\(address)", "hint": "\(hint)"])
     case .answersOnlyOverStreams(let name):
-      return (
-        .warning,
-        """
-        member answers only over TCP | open the gossip port for UDP in both directions, and check advertise-addr on \
-        both nodes
-        """, ["name": "\(name)"]
-      )
+      let hint = "open the gossip port for UDP in both directions, and check advertise-addr on both nodes"
+      return (.warning, "member answers only over TCP", ["name": "\(name)", "hint": "\(hint)"])
     case .unreachableFrom(let seed):
-      return (
-        .warning,
-        """
-        not reachable from seed | open the gossip port of this node for UDP and TCP, and check its advertise-addr
-        """, ["seed": "\(seed)"]
-      )
+      let hint = "open the gossip port of this node for UDP and TCP, and check its advertise-addr"
+      return (.warning, "not reachable from seed", ["seed": "\(seed)", "hint": "\(hint)"])
     case .mergeRejected(let reason): return (.warning, "push/pull rejected", ["cause": "\(reason)"])
     case .commandRejected(let reason): return (.warning, "command rejected", ["cause": "\(reason)"])
-    case .memberLimitReached: return (.warning, "too many members | new ones are ignored", [:])
+    case .memberLimitReached: return (.warning, "too many members", ["cause": "new ones exceed the limit"])
     case .tagOmitted(let name):
-      return (
-        .warning, "tag not sent | beside Dkron members, the tag rpc_addr needs 14 bytes; use fewer or shorter tags",
-        ["name": "\(name)"]
-      )
+      let hint = "use fewer or shorter tags: beside Dkron members, the tag rpc_addr needs 14 bytes"
+      return (.warning, "tag not sent", ["name": "\(name)", "hint": "\(hint)"])
     }
   }
 
@@ -95,15 +73,17 @@ struct GossipLog: Sendable {
       case .list: "list"
       }
     if response.succeeded {
-      logger.log(level: request == .list ? .debug : .info, "key request done", metadata: ["action": "\(action)"])
+      let (level, event): (Logger.Level, Logger.Message) =
+        request == .list ? (.debug, "keys listed") : (.info, "key request done")
+      logger.log(level: level, event, metadata: ["action": "\(action)"])
     } else if keyThrottle.note("\(action): \(response.message)", at: now.offset) != nil {
       logger.warning("key request failed", metadata: ["action": "\(action)", "cause": "\(response.message)"])
     }
   }
 
-  mutating func noteEncryptionFailure(_ error: SecureRandomError, at now: GossipInstant) {
+  mutating func noteEncryptionFailure(_ error: Explanation, at now: GossipInstant) {
     guard let count = encryptionThrottle.note("\(error)", at: now.offset) else { return }
-    logger.error("cannot encrypt | nothing is sent", metadata: ["cause": "\(error)", "count": "\(count)"])
+    logger.error("cannot encrypt", metadata: ["cause": "\(error)", "count": "\(count)"])
   }
 }
 

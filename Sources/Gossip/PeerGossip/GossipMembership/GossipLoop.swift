@@ -2,7 +2,6 @@ internal import GossipCore
 internal import JoinDrivers
 internal import JoinMembership
 internal import LocalSystem
-internal import Logging
 
 /// The objects that the channel handlers share with the task that runs the node.
 struct GossipContext: Sendable {

@@ -77,8 +77,8 @@ extension GossipMembership {
         .unavailable,
         """
         cannot bind the gossip port \(HostPort(address, port: configuration.port)): \
-        \(SocketFailure.reason(of: error))
-        """, remedy: SocketFailure.bindRemedy(for: error, port: configuration.port))
+        \(SocketFailure(error).cause)
+        """, remedy: SocketFailure(error).bindRemedy(port: Int(configuration.port)))
     }
   }
 
@@ -124,7 +124,7 @@ extension GossipMembership {
         file: configuration.keyRingFile, logger: logger)
     } catch let error as KeyRingFileError {
       throw MembershipError(.denied, error.problem, remedy: error.remedy)
-    } catch let mistake as GossipKeyText.Mistake {
+    } catch let mistake as Explanation {
       throw MembershipError(.denied, mistake.cause, remedy: mistake.remedy)
     }
   }

@@ -111,7 +111,7 @@ package final class GossipMembership: MembershipDriver {
     .reported { [self] report in
       guard await waitUntilRunning(), !state.withLock({ $0.hasLeft }) else {
         let reason = snapshot.local == nil && inputs.isClosed ? "this node could not start" : Self.hasLeftReason
-        return await seeds.fail(reason: reason, report: report)
+        return await seeds.fail(with: .general(reason), report: report)
       }
       let join = SeedJoin(
         dialer: dialer, exchangeLimit: Self.exchangeLimit, context: context, knownResult: { self.knownResult(of: $0) },
@@ -152,7 +152,7 @@ package final class GossipMembership: MembershipDriver {
   }
 
   /// Returns the result of a seed that needs no exchange: this node, or a live member.
-  private func knownResult(of seed: Seed) -> SeedOutcome.Result? {
+  private func knownResult(of seed: Seed) -> DialResult? {
     if seed.endpoint == snapshot.local?.endpoint { return .thisNode }
     return snapshot.joinedName(at: seed.endpoint).map { .joined(name: $0) }
   }
@@ -168,7 +168,7 @@ package final class GossipMembership: MembershipDriver {
     answer.onTermination = { [inputs] end in
       if case .cancelled = end { inputs.post(.cancelJoin(id)) }
     }
-    let hasLeft = ExchangeResult(.failed(reason: Self.hasLeftReason))
+    let hasLeft = ExchangeResult(.failed(.general(Self.hasLeftReason)))
     guard inputs.post(.join(id, peer, connection, terms, answer)) else { return hasLeft }
     return await results.first { _ in true } ?? hasLeft
   }

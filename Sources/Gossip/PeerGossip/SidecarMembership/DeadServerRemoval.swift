@@ -17,7 +17,7 @@ package struct DeadServerRemoval: Sendable {
     case asked(DeadServers.Evidence?)
     case removed(DeadServers.Server)
     /// The last action has failed.
-    case failed(reason: String)
+    case failed(Explanation)
   }
 
   package enum Action: Sendable, Equatable {
@@ -26,7 +26,7 @@ package struct DeadServerRemoval: Sendable {
     case ask(ServerGroup)
     case remove(DeadServers.Server)
     case reportRemoval(DeadServers.Server, hasCheckedVotes: Bool)
-    case reportKept([String], DeadServers.Objection)
+    case reportKept([String], Explanation)
   }
 
   /// The first wait between two lookups, and the pause after a removal.
@@ -56,7 +56,7 @@ package struct DeadServerRemoval: Sendable {
   }
 
   /// What has last kept the overdue servers.
-  var objection: DeadServers.Objection? {
+  var objection: Explanation? {
     if case .reportKept(_, let objection) = lastReport { objection } else { nil }
   }
 
@@ -70,7 +70,7 @@ package struct DeadServerRemoval: Sendable {
     }
   }
 
-  private mutating func action(after event: Event, _ now: Duration) throws(DeadServers.Objection) -> Action? {
+  private mutating func action(after event: Event, _ now: Duration) throws(Explanation) -> Action? {
     switch event {
     case .tick(let evidence):
       servers.update(evidence, at: now)
@@ -92,13 +92,13 @@ package struct DeadServerRemoval: Sendable {
       wait = Self.shortestWait
       endRound(now)
       return .reportRemoval(server, hasCheckedVotes: servers.leadership?.isChecked == true)
-    case .failed(let reason): throw DeadServers.Objection(reason)
+    case .failed(let objection): throw objection
     }
     endRound(now)
     return nil
   }
 
-  private mutating func beginRound(_ now: Duration) throws(DeadServers.Objection) -> Action? {
+  private mutating func beginRound(_ now: Duration) throws(Explanation) -> Action? {
     var since: Duration = readySince.take() ?? now
     let overdue = Set(servers.overdue(at: now))
     // A server that stays listed must not delay the removal of the next.
@@ -122,7 +122,7 @@ package struct DeadServerRemoval: Sendable {
   }
 
   /// Returns nil if it would repeat the last report.
-  private mutating func report(_ objection: DeadServers.Objection, _ now: Duration) -> Action? {
+  private mutating func report(_ objection: Explanation, _ now: Duration) -> Action? {
     let report: Action = .reportKept(servers.overdue(at: now).map(\.name), objection)
     return exchange(&lastReport, with: report) == report ? nil : report
   }

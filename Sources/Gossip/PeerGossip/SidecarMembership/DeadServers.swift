@@ -3,15 +3,6 @@ package import JoinPrimitives
 
 /// Decides which dead Dkron server may lose its vote.
 package struct DeadServers: Sendable {
-  /// Why the dead servers keep their votes.
-  package struct Objection: Error, Equatable {
-    let explanation: Explanation
-
-    init(_ cause: String, remedy: String = "") {
-      explanation = Explanation(cause, remedy: remedy)
-    }
-  }
-
   package struct Server: Sendable, Hashable {
     package let name: String
     let address: IPAddress
@@ -100,53 +91,53 @@ package struct DeadServers: Sendable {
 
   /// Returns the overdue servers that have a replacement or have left. Throws if there are none, or if the cluster
   /// cannot spare a vote.
-  func candidates(at now: Duration) throws(Objection) -> [Server] {
+  func candidates(at now: Duration) throws(Explanation) -> [Server] {
     try checkLeader()
     let replaced = replacements.replaced
     let candidates = overdue(at: now).filter { $0.hasLeft || replaced.contains($0.name) }
-    if candidates.isEmpty { throw Objection("this node has not seen a server with a new name replace it") }
+    if candidates.isEmpty { throw Explanation("this node has not seen a server with a new name replace it") }
     return candidates
   }
 
   /// Throws unless enough servers are alive, and have the leader. The others may only be cut off from these.
-  private func checkLeader() throws(Objection) {
+  private func checkLeader() throws(Explanation) {
     guard let evidence else { return }
     let (leadership, live): (Leadership, [Member]) = (evidence.leadership, evidence.leadership.servers.live)
-    if live.isEmpty { throw Objection("this node sees no live server", remedy: "see join-status") }
+    if live.isEmpty { throw Explanation("this node sees no live server", remedy: "see join-status") }
     // A node that has not asked this time does so before a removal.
     if lacksLeader, !leadership.answers.isEmpty {
-      throw Objection("the servers say that they have no leader", remedy: "see join-status")
+      throw Explanation("the servers say that they have no leader", remedy: "see join-status")
     }
     if leadership.isChecked, !leadership.hasLeadersList {
-      throw Objection("no single leader tells its voters", remedy: "run doctor")
+      throw Explanation("no single leader tells its voters", remedy: "run doctor")
     }
     if let expected = live.expectedServers, live.count < expected {
-      throw Objection("only \(live.count) of \(expected) expected servers are alive", remedy: "start a replacement")
+      throw Explanation("only \(live.count) of \(expected) expected servers are alive", remedy: "start a replacement")
     }
     if leadership.lacksVoters {
-      throw Objection(
+      throw Explanation(
         "the leader still reaches servers that gossip does not", remedy: "check the gossip port and the key")
     }
     if leadership.isChecked { return }
     guard live.expectedServers != nil else {
-      throw Objection("no live server has the tag expect", remedy: "give Dkron's servers bootstrap-expect")
+      throw Explanation("no live server has the tag expect", remedy: "give Dkron's servers bootstrap-expect")
     }
     guard leadership.replacedTooLate.isEmpty else {
-      throw Objection("the servers probably have no leader", remedy: "see join-status")
+      throw Explanation("the servers probably have no leader", remedy: "see join-status")
     }
     let total: Int = live.count + leadership.servers.failed.count + evidence.unknownCount
     guard live.count * 2 > total else {
       let note: String = evidence.unknownCount == 0 ? "" : ", if members count that this sidecar has never seen"
-      throw Objection("only \(live.count) of \(total) servers are alive\(note)")
+      throw Explanation("only \(live.count) of \(total) servers are alive\(note)")
     }
   }
 
   /// Returns the server to remove, given all addresses that the entries find; nil if none is overdue.
-  func choose(at now: Duration, found: Set<HostPort>) throws(Objection) -> Server? {
+  func choose(at now: Duration, found: Set<HostPort>) throws(Explanation) -> Server? {
     guard !overdue(at: now).isEmpty, let live = evidence?.leadership.servers.live else { return nil }
     let candidates = try candidates(at: now)
     if let missed = live.first(where: { !found.contains($0.endpoint) }) {
-      throw Objection(
+      throw Explanation(
         "the entries do not find the live server '\(missed.name)' at \(missed.endpoint)",
         remedy: "make them find all servers")
     }
@@ -156,7 +147,7 @@ package struct DeadServers: Sendable {
       !others.contains { $0.host == server.endpoint.host && $0.port == server.port ?? $0.port }
     }
     guard let gone else {
-      throw Objection("the entries still find it", remedy: "remove its machine or its entry")
+      throw Explanation("the entries still find it", remedy: "remove its machine or its entry")
     }
     return gone
   }

@@ -1,7 +1,6 @@
 package import GossipCore
 package import JoinMembership
 package import JoinPrimitives
-internal import LocalSystem
 
 /// The join that the program would make through one seed, as a value: `step` takes a reply, and returns a request.
 ///
@@ -56,9 +55,6 @@ package struct Introduction: Sendable {
     case intent
     case lastRead
   }
-
-  static let seedHasLeft: Explanation = .init(
-    "the seed has left its cluster", remedy: "restart it, or remove it from the entries")
 
   private let terms: JoinTerms
   /// The name of the seed; nil if it is unknown.
@@ -137,8 +133,7 @@ package struct Introduction: Sendable {
     let earlier: ProgramState = exchange(&program, with: state)
     // The terms are those of its earlier run.
     if state.hasRestarted(since: earlier) {
-      let reason = "\(state.product.subject) has restarted; wait for the next attempt"
-      return .finish(ExchangeResult(.failed(reason: reason)))
+      return .finish(ExchangeResult(.failed(.general("\(state.product.subject) has restarted during the join"))))
     }
     if terms.source != .command, let joinedSeed, hearsOfJoin(through: joinedSeed),
       earlier.otherMembers.allSatisfy(remote.lists), !prefersBuiltInJoin
@@ -164,7 +159,7 @@ package struct Introduction: Sendable {
   /// Returns nil if the seed may be joined.
   private mutating func decide() -> Request? {
     if name == program.record.name, remote.lists(program.record) { return .finish(ExchangeResult(.thisNode)) }
-    if name.map(remote.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: "\(Self.seedHasLeft)"))) }
+    if name.map(remote.showsLeave) == true { return .finish(ExchangeResult(.failed(.left))) }
     var own = program.view
     var seed = remote.message.view(of: name)
     lostNames = seed.names.filter { seed.live[$0] == nil }
@@ -265,7 +260,7 @@ package struct Introduction: Sendable {
   }
 
   private mutating func interruption(by state: RemoteState) -> Request? {
-    if name.map(state.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: "\(Self.seedHasLeft)"))) }
+    if name.map(state.showsLeave) == true { return .finish(ExchangeResult(.failed(.left))) }
     return JoinDecision.interruption(own: program.view, seed: state.message.view(of: name)).map { wait(for: $0) }
   }
 
@@ -273,8 +268,8 @@ package struct Introduction: Sendable {
   private mutating func refusal(by side: String) -> Request {
     if let end = interruption(by: remote) { return end }
     if let obstacle = program.formerOwner(at: remote, named: name) { return wait(for: obstacle) }
-    let reason: String = "\(side) has refused the join; see its log, and use seeds of the same program"
-    return .finish(ExchangeResult(.otherCluster(reason: reason)))
+    let remedy: String = "see its log, and use seeds of the same program"
+    return .finish(ExchangeResult(.otherCluster(.otherCluster("\(side) has refused the join", remedy: remedy))))
   }
 
   private mutating func wait(for obstacle: JoinObstacle) -> Request {
@@ -289,6 +284,6 @@ package struct Introduction: Sendable {
   }
 
   private func finish(with obstacle: JoinObstacle) -> Request {
-    .finish(ExchangeResult(obstacle.result(program: ProgramName.current, side: program.product.subject), verdict))
+    .finish(ExchangeResult(obstacle.result(side: program.product.subject), verdict))
   }
 }

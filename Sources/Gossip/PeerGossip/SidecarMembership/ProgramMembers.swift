@@ -1,6 +1,5 @@
 internal import GossipCore
 internal import JoinMembership
-internal import JoinPrimitives
 
 /// The members of the program's cluster, with the status that the program itself shows.
 struct ProgramMembers: Sendable {

@@ -16,17 +16,13 @@ extension StreamRequest.Failure {
       case .silent where hasWorked, .timedOut where hasWorked: "see its log, and restart it if it hangs"
       case .closed where hasWorked: "see its log; if it has restarted with another label, set cluster-label to that"
       case .refused, .timedOut: Self.startRemedy
-      case .unreachable(let reason): SocketFailure.remedy(for: reason, ifRemote: Self.startRemedy)
+      case .unreachable(let failure): failure.remedy(ifRemote: Self.startRemedy)
       // The product was recognized earlier, or from its usual gossip port. So the port is probably right, and a hanging
       // program is the more likely cause.
       case .silent where ![.serf, .memberlist].contains(product):
         "restart it if it hangs, or set sidecar-addr to its gossip address"
-      case .silent:
-        "set sidecar-addr to its gossip address, \(Self.usualAddresses), turn off \(Self.gossipOverTLS), or restart it "
-          + "if it hangs"
-      case .closed:
-        "set cluster-label to its label, and sidecar-addr to its gossip address, \(Self.usualAddresses), or turn off "
-          + Self.gossipOverTLS
+      case .silent: "set sidecar-addr to its gossip address, \(Self.usualAddresses), or turn off gossip over TLS"
+      case .closed: "set cluster-label to its label, and sidecar-addr to its gossip address, \(Self.usualAddresses)"
       case .notGossip: "set sidecar-addr to its gossip address, \(Self.usualAddresses)"
       case .otherKey, .encrypted, .rejected:
         keys.withOrigin(keys.remedyForOtherKey)
@@ -41,17 +37,14 @@ extension StreamRequest.Failure {
 
   /// Returns the join result for a seed whose request failed. `program` is the program that the sidecar tried to join
   /// to that seed.
-  func seedResult(at seed: PeerAddress, beside program: ProgramState) -> SeedOutcome.Result {
+  func seedResult(at seed: PeerAddress, beside program: ProgramState) -> DialResult {
     let port = GossipPort(seed.port, own: program.record.address.port, product: program.product)
-    let reason = fault(at: port, keys: program.client.keys, beside: program).explanation.description
-    return switch self {
+    let fault = fault(at: port, keys: program.client.keys, beside: program)
+    return switch fault.code {
     case .refused: .refused
     case .timedOut: .timedOut
-    case .unreachable: .failed(reason: SocketFailure.explanation(of: cause).description)
-    // A join transfers the whole member list in large packets, so a wrong MTU can also cause these failures.
-    case .silent, .closed: .failed(reason: "\(reason), or check the MTU")
-    case .notGossip, .tooLong: .failed(reason: reason)
-    case .otherKey, .encrypted, .notEncrypted, .rejected: .otherCluster(reason: reason)
+    case .otherKey: .otherCluster(.otherCluster(fault.explanation.cause, remedy: fault.explanation.remedy))
+    default: .failed(fault)
     }
   }
 
@@ -61,22 +54,20 @@ extension StreamRequest.Failure {
   func fault(at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) -> SeedFault {
     let side = program?.product.subject ?? "this node"
     let hasLabels = program?.product != .dkron
-    func noGossip(remedy: String) -> SeedFault {
-      SeedFault(.noGossip, "a seed gives no gossip answer", cause: cause, remedy: remedy)
-    }
     func otherKey(_ cause: String, remedy: String = keys.remedyForSeed("key")) -> SeedFault {
       SeedFault(.otherKey, "a node does not accept the gossip settings of this one", cause: cause, remedy: remedy)
     }
     switch self {
     case .refused: return .refused
     case .timedOut: return .timedOut
-    case .unreachable(let reason): return .unreachable(SocketFailure.explanation(of: reason))
-    case .silent: return noGossip(remedy: Self.silenceRemedy(at: port, beside: program?.product))
-    case .notGossip: return noGossip(remedy: port.remedy)
-    case .closed:
-      let label = hasLabels ? "give all members the same cluster label; otherwise " : ""
-      return noGossip(remedy: label + port.remedy)
-    case .tooLong: return noGossip(remedy: Self.sizeRemedy)
+    case .unreachable(let failure): return failure.fault
+    // Only Alertmanager can gossip over TLS.
+    case .silent where program?.product == .memberlist:
+      return .noGossip(cause, remedy: port.remedy(ifRight: "it uses gossip over TLS, which the sidecar lacks"))
+    case .silent: return .silent(at: port)
+    case .closed: return .closed(at: port, hasLabels: hasLabels)
+    case .notGossip: return .noGossip(cause, remedy: port.remedy())
+    case .tooLong: return .noGossip(cause, remedy: Self.sizeRemedy)
     case .rejected where program?.state.isEncrypted == false && keys.ring != nil:
       return otherKey(
         cause, remedy: "\(side) has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing")
@@ -88,19 +79,9 @@ extension StreamRequest.Failure {
     }
   }
 
-  /// Returns the remedy for a seed that accepts a connection but never answers.
-  ///
-  /// TLS is mentioned only for the product `memberlist`, which includes Alertmanager. No other product gossips over
-  /// TLS.
-  static func silenceRemedy(at port: GossipPort, beside product: Product?) -> String {
-    let tls = product == .memberlist ? ", or turn off \(gossipOverTLS)" : ""
-    return "restart the node there if it hangs\(tls); otherwise \(port.remedy)"
-  }
-
   /// Values that `sidecar-addr` accepts as they stand here.
   private static let usualAddresses: String = "such as :8946 for Dkron, :8301 for Consul or :9094 for Alertmanager"
   private static let startRemedy: String = "start it, or set sidecar-addr to its gossip address"
-  private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
   static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
 
   private var code: MembershipError.Code {
@@ -115,7 +96,7 @@ extension StreamRequest.Failure {
     switch self {
     case .refused: "connection refused"
     case .timedOut: "no answer in time"
-    case .unreachable(let reason): reason
+    case .unreachable(let failure): failure.cause
     case .silent: "connected, but no answer in time"
     case .closed: "connection closed without an answer"
     case .otherKey: "it uses another key or label"

@@ -1,6 +1,7 @@
 internal import GossipCore
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 
 // Marking failed members as left.
@@ -84,8 +85,9 @@ extension SidecarMembership {
             _ = try await client.pushPull(.leave(of: record), address)
           } catch {
             logger.warning(
-              "leave incomplete | a server does not answer; if the vote stays, run force-leave again",
-              metadata: ["name": "\(name)", "server": "\(server.name)"])
+              "leave incomplete",
+              Explanation("a server does not answer", remedy: "if the vote stays, run force-leave again"),
+              ["name": "\(name)", "server": "\(server.name)"])
           }
         }
       }

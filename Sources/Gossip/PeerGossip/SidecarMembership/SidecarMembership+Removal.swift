@@ -1,5 +1,6 @@
 package import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 
 // Passes events to the `DeadServerRemoval`, and performs its actions.
@@ -49,7 +50,7 @@ extension SidecarMembership {
     if exchange(&hasNewEvidence, with: false), let product = machine.program?.product {
       state.evidence = product == .dkron ? evidence() : nil
       if product != .dkron, exchange(&state.warnsOfProduct, with: false) {
-        logger.warning("sidecar-remove-dead-servers has no effect | it is only for Dkron; remove the setting")
+        logger.warning("sidecar-remove-dead-servers has no effect", metadata: ["cause": "it is only for Dkron"])
       }
     }
     if let arrival = arrival.take() { _ = state.removal.step(arrival, now: stopwatch.elapsed) }
@@ -58,10 +59,10 @@ extension SidecarMembership {
       do {
         event = try await perform(action, using: sources)
       } catch {
-        event = .failed(reason: "\(error)")
+        event = .failed(error as? Explanation ?? Explanation("\(error)"))
       }
     }
-    removalObjection = state.removal.objection?.explanation
+    removalObjection = state.removal.objection
   }
 
   private func perform(_ action: DeadServerRemoval.Action, using sources: RemovalSources) async throws
@@ -77,14 +78,13 @@ extension SidecarMembership {
       try await forceLeave(server.name, prune: false)
       return .removed(server)
     case .reportRemoval(let server, let hasCheckedVotes):
-      let note: String = hasCheckedVotes ? "" : "; the votes were not checked"
-      logger.warning(
-        "dead server removed | Dkron's leader removes its vote within a minute\(note)",
-        metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
+      var fields: Logger.Metadata = ["name": "\(server.name)", "address": "\(server.endpoint)"]
+      if !hasCheckedVotes { fields["hint"] = "check the votes, which could not be read" }
+      logger.warning("dead server removed", metadata: fields)
     case .reportKept(let names, let objection):
-      let advice = objection.explanation.remedy.isEmpty ? "; if it is gone for good, use force-leave" : ""
-      logger.warning(
-        "dead server kept | \(objection.explanation)\(advice)", metadata: ["name": "\(names.joined(separator: ","))"])
+      let remedy = objection.remedy.isEmpty ? "if it is gone for good, use force-leave" : objection.remedy
+      let explanation = Explanation(objection.cause, remedy: remedy)
+      logger.warning("dead server kept", explanation, ["name": "\(names.joined(separator: ","))"])
     }
     return nil
   }

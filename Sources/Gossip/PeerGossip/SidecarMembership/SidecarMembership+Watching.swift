@@ -49,7 +49,14 @@ extension SidecarMembership {
       logger.info(
         hasRestarted ? "program restarted" : "program found",
         metadata: ["name": "\(program.record.name)", "address": "\(program.address)"])
-    case .warn(let text): logger.warning("\(text)")
+    case .reportFailure(let error):
+      lastFailure.withLock { $0 = error }
+      logger.warning("waiting for the program", error.explanation)
+    case .reportIncompleteJoin(let member):
+      let explanation = Explanation(
+        "the program cannot be introduced to its members, which may list it as leaving",
+        remedy: "\(SuggestedCommand.text("join \(member.description.shellWord)")) shows why")
+      logger.warning("join incomplete", explanation)
     }
   }
 

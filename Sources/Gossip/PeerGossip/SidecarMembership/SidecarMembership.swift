@@ -4,7 +4,7 @@ package import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import Synchronization
+package import Synchronization
 
 /// Joins another program that is built on memberlist to its cluster, without being a member itself.
 package actor SidecarMembership {
@@ -31,6 +31,8 @@ package actor SidecarMembership {
   private nonisolated let duplicates: Atomic<Int> = Atomic(0)
   /// The product that the program was when it was last found.
   nonisolated let product: Mutex<Product?> = Mutex(nil)
+  /// Why the program could not be read when that last happened.
+  package nonisolated let lastFailure: Mutex<MembershipError?> = Mutex(nil)
 
   /// The settings in use.
   var configuration: SidecarConfiguration
@@ -130,7 +132,7 @@ package actor SidecarMembership {
         try await self.beginJoin()
         await join.run(seeds, report: report)
       } catch {
-        await seeds.fail(reason: "\(error)", report: report)
+        await seeds.fail(with: .general(error), report: report)
       }
     }
   }
@@ -144,7 +146,7 @@ package actor SidecarMembership {
   /// Makes the program join through a seed.
   func introduce(_ seed: PeerAddress, on terms: JoinTerms) async -> ExchangeResult {
     guard let program = machine.program, machine.failure == nil else {
-      return ExchangeResult(.failed(reason: machine.failure?.description ?? ""))
+      return ExchangeResult(.failed(machine.failure.map(SeedFault.general) ?? .general("the program is not known yet")))
     }
     if let result = machine.knownResult(of: seed, on: terms) { return result }
     await handle(.introductionBegan)
@@ -154,7 +156,7 @@ package actor SidecarMembership {
     } catch let failure as StreamRequest.Failure {
       exchange = ExchangeResult(failure.seedResult(at: seed, beside: program))
     } catch {
-      exchange = ExchangeResult(.failed(reason: "\(error)"))
+      exchange = ExchangeResult(.failed(.general(error)))
     }
     if case .duplicateName = exchange.verdict?.obstacle, terms.lastObstacle == nil {
       duplicates.wrappingAdd(1, ordering: .relaxed)

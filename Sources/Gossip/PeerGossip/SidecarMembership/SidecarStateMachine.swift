@@ -34,7 +34,9 @@ package struct SidecarStateMachine: Sendable {
     case pingMembers([NodeState], ProgramState)
     case emit(MembershipEvent)
     case reportProgram(ProgramState, hasRestarted: Bool)
-    case warn(String)
+    case reportFailure(MembershipError)
+    /// The program has members, but cannot be introduced to this one.
+    case reportIncompleteJoin(PeerAddress)
   }
 
   /// An introduction to a random member, which is repeated until it succeeds.
@@ -210,8 +212,8 @@ package struct SidecarStateMachine: Sendable {
     // only mean that the read has met the program's exit or start.
     let isWaiting: Bool = error.code == .unavailable || failure?.code == .unavailable
     nextRead = now + (isWaiting ? Self.tick : .seconds(5))
-    guard exchange(&failure, with: error)?.message != error.message else { return [] }
-    return [.warn("waiting for the program | \(error)"), .emit(.unavailable(reason: error.description))]
+    guard exchange(&failure, with: error) != error else { return [] }
+    return [.reportFailure(error), .emit(.unavailable(reason: error.description))]
   }
 
   private mutating func contactMembers(of program: ProgramState, _ now: Duration) -> [Action] {
@@ -229,14 +231,7 @@ package struct SidecarStateMachine: Sendable {
     guard let join = owedJoin, join.due <= now, !isPassive, openIntroductions == 0 else { return actions }
     // The wait doubles, up to about a minute. One failure is normal if that member has just failed.
     owedJoin = OwedJoin(due: now + .seconds(1 << min(join.tries, 6)), tries: join.tries + 1)
-    if join.tries == 3 {
-      actions.append(
-        .warn(
-          """
-          join incomplete | \(program.product.subject) has members, but cannot be introduced to them, for example \
-          to \(member.address); they may list it as leaving; to see the cause, join that address by hand
-          """))
-    }
+    if join.tries == 3 { actions.append(.reportIncompleteJoin(member.address)) }
     return actions + [.introduce(member.address, JoinTerms(source: .memory, name: member.name))]
   }
 }

@@ -38,6 +38,8 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case nameTooLong
     /// The file belongs to neither this user nor root.
     case foreignOwner
+    /// This process has no descriptor for the file.
+    case shortage(Shortage)
     /// Another error. The string is the system's error message.
     case other(String)
   }
@@ -57,14 +59,9 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     self.reason = reason
   }
 
-  /// Creates the error for a file that cannot be read for lack of a descriptor.
-  init(path: String, shortage: Shortage) {
-    self.init(path: path, reason: .other(shortage.cause))
-  }
-
   /// The shortage that has caused the error; nil if the cause lies with the file.
   package var shortage: Shortage? {
-    if case .other(let cause) = reason { Shortage(cause: cause) } else { nil }
+    if case .shortage(let shortage) = reason { shortage } else { nil }
   }
 
   /// Returns the remedy: what to do with the file, `alternative` (for example `correct the path`), or both. It is
@@ -78,8 +75,8 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case .timedOut: Self.timeoutRemedy
     case .brokenLink, .loopOfLinks: "repair the link, or \(alternative)"
     case .folder, .nameTooLong, .tooLarge: alternative
-    case .foreignOwner: ""
-    case .other: shortage?.remedy ?? ""
+    case .shortage(let shortage): shortage.remedy
+    case .foreignOwner, .other: ""
     }
   }
 
@@ -98,6 +95,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case .loopOfLinks: "\(path) cannot be read: the symbolic links on the path form a loop"
     case .nameTooLong: "\(path) cannot be read: its name is too long"
     case .foreignOwner: "\(path) cannot be read: it belongs to neither this user nor root"
+    case .shortage(let shortage): "\(path) cannot be read: \(shortage.cause)"
     case .other(let cause): "\(path) cannot be read: \(cause)"
     }
   }

@@ -80,7 +80,7 @@ package struct LocalFileSystem: FileSystem {
     case EISDIR: FileError(path: path, reason: .folder)
     case ELOOP: FileError(path: path, reason: .loopOfLinks)
     case ENAMETOOLONG: FileError(path: path, reason: .nameTooLong)
-    case EMFILE, ENFILE: FileError(path: path, shortage: .descriptors)
+    case EMFILE, ENFILE: FileError(path: path, reason: .shortage(.descriptors))
     default: FileError(path: path, reason: .other("\(Errno(rawValue: code))"))
     }
   }

@@ -53,7 +53,7 @@ struct DNSExchange: Sendable {
     case 0 where isTruncated || !records.isEmpty:
       return DNSAnswer(name: question.name, server: server, records: records, isLong: isLong, isTruncated: isTruncated)
     case 0, nameError: throw .notFound
-    case let code: throw .failed("the name server \(server) answered with \(Self.codeNames[code] ?? "code \(code)")")
+    case let code: throw .rejected(by: server, code: Self.codeNames[code] ?? "code \(code)")
     }
   }
 

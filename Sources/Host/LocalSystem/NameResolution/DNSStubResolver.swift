@@ -46,12 +46,10 @@ package struct DNSStubResolver: DNSClient {
         do throws(NameResolutionError.Reason) {
           return try await answer(to: DNSQuestion(name, question.type), using: configuration, until: deadline)
         } catch {
-          switch error {
-          case .notFound: continue
+          if error == .notFound { continue }
           // The name servers may fail for one domain only.
-          case .failed: failure = error
-          case .timedOut, .busy, .cancelled: throw error
-          }
+          guard error.isFailure else { throw error }
+          failure = error
         }
       }
       throw failure
@@ -64,7 +62,7 @@ package struct DNSStubResolver: DNSClient {
   private func answer(
     to question: DNSQuestion, using configuration: ResolverConfiguration, until deadline: NIODeadline
   ) async throws(NameResolutionError.Reason) -> DNSAnswer {
-    var causes: [HostPort: String] = [:]
+    var failures: [HostPort: NameResolutionError.Reason] = [:]
     var emptyAnswer: DNSAnswer?
     for attempt in 1...configuration.attempts {
       for server in configuration.servers where NIODeadline.now() < deadline {
@@ -78,14 +76,17 @@ package struct DNSStubResolver: DNSClient {
           emptyAnswer = answer
         } catch {
           if error == .notFound || error == .cancelled { throw error }
-          if case .failed(let cause) = error { causes[server] = cause }
+          if error.isFailure { failures[server] = error }
         }
       }
       if let emptyAnswer { return emptyAnswer }
     }
-    if causes.isEmpty { throw .timedOut }
-    let all = configuration.servers.map { causes[$0] ?? "the name server \($0) did not answer in time" }
-    throw .failed(all.joined(separator: ", and "))
+    guard let failure = failures.values.first else { throw .timedOut }
+    if configuration.servers.count == 1 { throw failure }
+    let causes = configuration.servers.map { server in
+      NameResolutionError(name: "", reason: failures[server] ?? .timedOut, configuration: .init(server: server)).cause
+    }
+    throw .failed(causes.joined(separator: ", and "))
   }
 
   /// Returns the name servers and search domains of this machine.

@@ -79,7 +79,7 @@ struct LongAnswerFallback: Sendable {
           await ShortageObserver.$current.withValue(nil) { await askDirectly(for: name, timeout: timeout) }
         }
       }
-      if failure == SystemResolver.serverFailure, let directFailure { failure = directFailure }
+      if failure == .serverFailure, let directFailure { failure = directFailure }
       return Outcome(answer: .failure(failure ?? .cancelled), isKnownToServers: isKnownToServers)
     }
   }
@@ -93,7 +93,7 @@ struct LongAnswerFallback: Sendable {
     // An answer from another search domain may belong to another cluster.
     if let longName = answers.first(where: \.isLong)?.name { return .direct(answers.filter { $0.name == longName }) }
     for case .failure(let error) in results where error.configuration != nil {
-      if case .failed = error.reason { return .directFailure(error.reason) }
+      if error.reason.isFailure { return .directFailure(error.reason) }
       guard error.reason == .timedOut, let servers = error.configuration?.namedServers else { continue }
       // The reason `timedOut` would mean that the caller's time is over, after which a request is repeated.
       return .directFailure(.failed("\(servers) did not answer in time"))

@@ -95,16 +95,20 @@ struct MulticastSockets: Sendable {
     for elements: [Element], of operation: (Element) async throws -> Result
   ) async throws(NameResolutionError.Reason) -> [Result] {
     var results: [Result] = []
-    var cause: String?
+    var failure: (any Error)?
     for element in elements {
       do {
         results.append(try await operation(element))
       } catch {
-        cause = cause ?? (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(error)"
+        failure = failure ?? error
       }
     }
-    if results.isEmpty { throw .failed("cannot send multicast queries: \(cause ?? "no interface has an IP address")") }
-    return results
+    if !results.isEmpty { return results }
+    guard let code = (failure as? IOError)?.errnoCode else {
+      throw .notSent(failure.map { "\($0)" } ?? "no interface has an IP address", isForbidden: false)
+    }
+    if Shortage(errno: code) == .descriptors { throw .shortage(.descriptors) }
+    throw .notSent(String(cString: strerror(code)), isForbidden: code == EPERM || code == EACCES)
   }
 }
 

@@ -1,4 +1,3 @@
-internal import JoinPrimitives
 internal import Synchronization
 
 /// Runs the blocking lookups of one kind, in the order that a `LookupQueue` decides.
@@ -43,7 +42,7 @@ final class ResolverThreads: Sendable {
           startLookups()
         }
       } catch {
-        finish(name, with: .failure(.failed(error.cause)))
+        finish(name, with: .failure(.shortage(error)))
       }
     }
   }

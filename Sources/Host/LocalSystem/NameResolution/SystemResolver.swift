@@ -17,9 +17,6 @@ package final class SystemResolver: NameResolver {
   /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
   static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
 
-  /// All that `getaddrinfo` tells of name servers that are silent, cannot be reached, or answer with an error.
-  static let serverFailure: NameResolutionError.Reason = .failed("the name servers gave no answer, or an error")
-
   /// The threads that call `getaddrinfo`. All resolvers use them, since the share is that of the whole process.
   private static let systemThreads: Threads = makeThreads(count: threadCount, lookup: getAddresses)
 
@@ -70,16 +67,12 @@ package final class SystemResolver: NameResolver {
 
   /// Returns the error with the name servers of this machine, unless the cause lies elsewhere.
   private func failure(of name: String, reason: NameResolutionError.Reason) async -> NameResolutionError {
-    if case .failed(let cause) = reason, let shortage = Shortage(cause: cause) {
+    if case .shortage(let shortage) = reason {
       shortage.note()
       return NameResolutionError(name: name, reason: reason)
     }
-    guard reason != .cancelled,
-      let configuration = try? await fallback?.dns.systemConfiguration()
-    else { return NameResolutionError(name: name, reason: reason) }
-    let exact =
-      reason == Self.serverFailure ? .failed("\(configuration.namedServers) gave no answer, or an error") : reason
-    return NameResolutionError(name: name, reason: exact, configuration: configuration)
+    let configuration = reason == .cancelled ? nil : try? await fallback?.dns.systemConfiguration()
+    return NameResolutionError(name: name, reason: reason, configuration: configuration)
   }
 
   /// Removes duplicates, and alternates between the families. The family of the first address stays first.
@@ -117,13 +110,13 @@ package final class SystemResolver: NameResolver {
     let code = getaddrinfo(name, nil, &hints, &list)
     defer { if let list { freeaddrinfo(list) } }
     // Without a descriptor, the C library may claim that the name does not exist.
-    if code != 0, Shortage(errno: errno) == .descriptors { return .failure(.failed(Shortage.descriptors.cause)) }
+    if code != 0, Shortage(errno: errno) == .descriptors { return .failure(.shortage(.descriptors)) }
     // `EAI_NODATA`, which Swift does not import, means that the name has DNS records, but no address.
     let noData: Int32 = -5
     switch code {
     case 0: break
     case EAI_NONAME, noData: return .failure(.notFound)
-    case EAI_AGAIN: return .failure(serverFailure)
+    case EAI_AGAIN: return .failure(.serverFailure)
     default: return .failure(.failed(String(cString: gai_strerror(code))))
     }
     guard let first = list else { return .failure(.notFound) }

@@ -19,6 +19,14 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
     case timedOut
     /// Too many earlier lookups are still waiting for name servers.
     case busy
+    /// The name servers are silent, cannot be reached, or answer with an error. `getaddrinfo` does not say which.
+    case serverFailure
+    /// A name server has answered with this error code, such as `SERVFAIL`.
+    case rejected(by: HostPort, code: String)
+    /// This process has no descriptor or thread for the lookup.
+    case shortage(Shortage)
+    /// A multicast query could not be sent. `isForbidden` is true if the system does not permit that.
+    case notSent(String, isForbidden: Bool)
     /// The resolver failed. The string is its error message.
     case failed(String)
     /// The task was cancelled.
@@ -45,16 +53,22 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
   package static func == (left: Self, right: Self) -> Bool { left.name == right.name && left.reason == right.reason }
 
   /// The name and the cause.
-  package var description: String {
+  package var description: String { "\(name): \(cause)" }
+
+  /// What was observed, without the name.
+  package var cause: String {
     let servers = configuration?.namedServers ?? "the name servers"
     return switch reason {
-    case .notFound where isKnownToServers:
-      "\(name) has no address on this machine, although there is one\(askedServers)"
-    case .notFound: "\(name) has no address\(askedServers)"
-    case .timedOut: "\(name): \(servers) did not answer in time"
-    case .busy: "\(name): too many earlier lookups are still waiting for \(servers)"
-    case .failed(let message): "\(name): \(message)"
-    case .cancelled: "\(name): the lookup was cancelled"
+    case .notFound where isKnownToServers: "no address on this machine, although there is one\(askedServers)"
+    case .notFound: "no address record\(askedServers)"
+    case .timedOut: "\(servers) did not answer in time"
+    case .busy: "too many earlier lookups are still waiting for \(servers)"
+    case .serverFailure: "\(servers) gave no answer, or an error"
+    case .rejected(let server, let code): "the name server \(server) answered with \(code)"
+    case .shortage(let shortage): shortage.cause
+    case .notSent(let cause, _): "cannot send multicast queries: \(cause)"
+    case .failed(let message): message
+    case .cancelled: "the lookup was cancelled"
     }
   }
 
@@ -65,16 +79,23 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
 
   /// What the operator can do; empty if the evidence points to nothing.
   package var remedy: String {
-    switch reason {
-    case .notFound where isKnownToServers: "if this persists, check the line hosts in /etc/nsswitch.conf"
-    case .notFound: MissingName(name, configuration: configuration).remedy
-    case .failed(let cause):
-      MissingName(name, configuration: configuration).remedy(forFailure: cause)
-        ?? configuration?.remedyForFailingServers ?? ""
-    case .timedOut, .busy: configuration?.remedyForFailingServers ?? ""
+    let name = MissingName(self.name, configuration: configuration)
+    return switch reason {
+    case .notFound where isKnownToServers: "check the line hosts in /etc/nsswitch.conf"
+    case .notFound: name.remedy
+    case .rejected where name.isRejectedIfUnknown: name.remedy
+    case .timedOut, .busy, .serverFailure, .rejected, .failed: configuration?.remedyForFailingServers ?? ""
+    case .shortage(let shortage): shortage.remedy
+    case .notSent(_, isForbidden: true): "allow UDP to port 5353 in the firewall or security policy of this machine"
+    case .notSent: "check the network interfaces of this machine"
     case .cancelled: ""
     }
   }
+}
+
+extension NameResolutionError.Reason {
+  /// Whether a resolver has tried in vain to get an answer, and has neither run out of time nor been canceled.
+  package var isFailure: Bool { ![.notFound, .timedOut, .busy, .cancelled].contains(self) }
 }
 
 extension ResolverConfiguration {

@@ -81,6 +81,9 @@ package struct NetworkInterface: Sendable, Equatable {
 package struct InterfaceListError: Error, Sendable, CustomStringConvertible {
   fileprivate let code: Int32
 
+  /// The shortage that has caused the error, if any.
+  package var shortage: Shortage? { Shortage(errno: code) }
+
   /// The failure and its cause.
   package var description: String { "cannot list the network interfaces: \(String(cString: strerror(code)))" }
 }

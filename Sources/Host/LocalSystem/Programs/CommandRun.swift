@@ -1,13 +1,14 @@
 internal import CGlibc
 internal import Dispatch
 internal import Glibc
+internal import JoinPrimitives
 internal import Synchronization
 
 /// One run of a command. It has a thread of its own, because the start can hang on a mount.
 final class CommandRun: Sendable {
   enum Failure: Error {
     case program(CommandError.Reason)
-    case fault(ProgramFault)
+    case fault(Explanation)
     case shortage(Shortage)
   }
 
@@ -131,7 +132,7 @@ final class CommandRun: Sendable {
     enter(.idle)
     let failure: CommandError.Reason? = process.reap()
     if output.count > command.outputLimit { throw .program(.tooMuchOutput(limit: command.outputLimit)) }
-    guard hasEnded else { throw .fault(.needsTerminal) }
+    guard hasEnded else { throw .fault(ProgramFault.needsTerminal) }
     if case .exited? = failure, let fault = ProgramFault.find(in: process.path, errors: errors) { throw .fault(fault) }
     if let failure { throw .program(failure) }
     return output

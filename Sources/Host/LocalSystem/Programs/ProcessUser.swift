@@ -1,4 +1,5 @@
 import Glibc
+import JoinPrimitives
 import Synchronization
 
 /// How messages about permissions name the user of this process, and what they advise.

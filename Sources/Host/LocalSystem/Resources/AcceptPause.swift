@@ -1,4 +1,6 @@
 internal import Glibc
+internal import JoinPrimitives
+package import Logging
 package import NIOCore
 
 /// Stops a listening socket for a moment after it could not accept a connection, usually for lack of a descriptor.
@@ -7,17 +9,15 @@ package import NIOCore
 /// `AcceptBackoffHandler` does not prevent that: it delays the next read, but the failed one is still pending.
 package final class AcceptPause: ChannelInboundHandler {
   package typealias InboundIn = any Channel
-  /// Receives the message and the cause for a line of the log.
-  package typealias Warning = @Sendable (_ message: String, _ cause: String) -> Void
 
   private static let duration: TimeAmount = .milliseconds(250)
 
-  private let warn: Warning
+  private let logger: Logger?
   private var nextWarning: NIODeadline = .distantPast
 
   /// Creates a handler, which must be the first one of its channel. It warns at most once a minute.
-  package init(warn: @escaping Warning) {
-    self.warn = warn
+  package init(logger: Logger?) {
+    self.logger = logger
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -27,7 +27,9 @@ package final class AcceptPause: ChannelInboundHandler {
     if nextWarning <= context.eventLoop.now {
       nextWarning = context.eventLoop.now + .minutes(1)
       let shortage = Shortage(errno: error.errnoCode) ?? Shortage("no memory is free", remedy: "free some")
-      warn("connection not accepted | \(shortage.remedy)", shortage.cause)
+      let explanation = Explanation(shortage.cause, remedy: shortage.remedy)
+      let address = context.localAddress.map { $0.pathname ?? "\($0.ipAddress ?? ""):\($0.port ?? 0)" }
+      logger?.warning("connection not accepted", explanation, ["address": "\(address ?? "")"])
     }
     let channel: any Channel = context.channel
     _ = channel.setOption(.autoRead, value: false)

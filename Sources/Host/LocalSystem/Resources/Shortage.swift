@@ -30,13 +30,6 @@ package struct Shortage: Error, Equatable {
     }
   }
 
-  /// Creates the shortage whose `cause` is the given text; nil for any other text. Public errors carry only the text of
-  /// a shortage.
-  init?(cause: String) {
-    guard let shortage = [Self.descriptors, .threads].first(where: { $0.cause == cause }) else { return nil }
-    self = shortage
-  }
-
   /// Tells the `ShortageObserver` of the current task that work has failed for this reason.
   package func note() {
     ShortageObserver.current?.first.withLock { $0 = $0 ?? self }

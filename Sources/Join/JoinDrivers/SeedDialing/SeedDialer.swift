@@ -7,7 +7,7 @@ internal import NIOCore
 package struct SeedDialer: Sendable {
   package enum ConnectResult: Sendable {
     case accepted(SeedConnection?)
-    case failed(SeedOutcome.Result)
+    case failed(DialResult)
   }
 
   /// The time that one connect may take in a local network.
@@ -43,7 +43,7 @@ package struct SeedDialer: Sendable {
     do {
       return try await open(seed)
     } catch {
-      return .failed(SocketFailure.result(of: error))
+      return .failed(SocketFailure(error).result)
     }
   }
 
@@ -55,10 +55,10 @@ package struct SeedDialer: Sendable {
   /// Connects to all seeds, and reports each result as soon as it is known. A seed that accepts counts as joined.
   package func probe(_ seeds: [Seed]) -> AsyncStream<SeedOutcome> {
     .reported { report in
-      await seeds.concurrently(limit: limit) { seed -> SeedOutcome.Result in
+      await seeds.concurrently(limit: limit) { seed -> DialResult in
         if case .failed(let result) = await connect(to: seed) { result } else { .joined(name: nil) }
       } receive: {
-        report(SeedOutcome(seed: $0, result: $1))
+        report(SeedOutcome($0, $1))
       }
     }
   }

@@ -15,7 +15,7 @@ package struct SeedJoin: Sendable {
   private let dialer: SeedDialer
   private let exchangeLimit: Int
   private let context: JoinContext
-  private let knownResult: @Sendable (Seed) -> SeedOutcome.Result?
+  private let knownResult: @Sendable (Seed) -> DialResult?
   private let exchange: @Sendable (Seed, SeedConnection?, JoinTerms) async -> ExchangeResult
 
   /// Creates a join.
@@ -27,7 +27,7 @@ package struct SeedJoin: Sendable {
   ///     Unless the seed had to wait for its turn, it gets the open connection, which it uses or closes.
   package init(
     dialer: SeedDialer, exchangeLimit: Int, context: JoinContext = JoinContext(),
-    knownResult: @escaping @Sendable (Seed) -> SeedOutcome.Result?,
+    knownResult: @escaping @Sendable (Seed) -> DialResult?,
     exchange: @escaping @Sendable (Seed, SeedConnection?, JoinTerms) async -> ExchangeResult
   ) {
     self.dialer = dialer
@@ -64,7 +64,7 @@ package struct SeedJoin: Sendable {
         if Task.isCancelled { break }
         // The next schedule does not contain these seeds, so it ignores late events about them.
         for seed in schedule.openSeeds {
-          report(SeedOutcome(seed: seed, result: knownResult(seed) ?? .notNeeded))
+          report(SeedOutcome(seed, knownResult(seed) ?? .notNeeded))
         }
       }
       group.cancelAll()
@@ -77,18 +77,18 @@ package struct SeedJoin: Sendable {
       schedule.add(
         seeds.filter { seed in
           guard let result = knownResult(seed) else { return true }
-          report(SeedOutcome(seed: seed, result: result))
+          report(SeedOutcome(seed, result))
           return false
         })
     case .inputEnded: break
     case .connectEnded(let seed, .accepted): _ = schedule.endConnect(to: seed, isAccepted: true)
     case .connectEnded(let seed, .failed(let result)):
-      if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
+      if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed, result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
     case .exchangeEnded(let seed, let exchange):
       guard schedule.endExchange(with: seed, hasJoined: exchange.result.isJoined) else { return }
       context.note(exchange.verdict, about: seed)
-      report(SeedOutcome(seed: seed, result: exchange.result))
+      report(SeedOutcome(seed, exchange.result))
     case .rampIntervalPassed: schedule.widen()
     }
   }
@@ -106,7 +106,7 @@ package struct SeedJoin: Sendable {
     while let seed = schedule.nextExchange() {
       // An exchange that ended in the meantime may have listed this member.
       if let result = knownResult(seed), schedule.endExchange(with: seed, hasJoined: false) {
-        report(SeedOutcome(seed: seed, result: result))
+        report(SeedOutcome(seed, result))
         continue
       }
       // Seeds that wait keep no connection, because they accept only a limited number.
@@ -142,9 +142,9 @@ extension AsyncStream<SeedOutcome> {
 
 extension AsyncStream<[Seed]> {
   /// Reports the same failure for every seed.
-  package func fail(reason: String, report: (SeedOutcome) -> Void) async {
+  package func fail(with fault: SeedFault, report: (SeedOutcome) -> Void) async {
     for await seeds in self {
-      for seed in seeds { report(SeedOutcome(seed: seed, result: .failed(reason: reason))) }
+      for seed in seeds { report(SeedOutcome(seed, .failed(fault))) }
     }
   }
 }

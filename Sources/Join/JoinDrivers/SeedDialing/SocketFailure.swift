@@ -1,66 +1,75 @@
 internal import Glibc
 package import JoinMembership
-package import JoinPrimitives
 internal import LocalSystem
 internal import NIOCore
 internal import NIOPosix
 
-/// Translates errors of sockets.
-package enum SocketFailure {
-  /// Returns the result for a seed.
-  package static func result(of error: any Error) -> SeedOutcome.Result {
-    switch code(of: error) {
+/// An error of a socket.
+package struct SocketFailure: Error, Hashable {
+  /// The system's error number; nil if the error has none.
+  private let code: CInt?
+  /// The cause in words.
+  package let cause: String
+
+  package init(_ error: any Error) {
+    code = Self.code(of: error)
+    cause = code.map(Self.cause(ofCode:)) ?? Self.unnamed(error)
+  }
+
+  package var isAddressInUse: Bool { code == EADDRINUSE }
+
+  /// The result for a seed to which the connection has failed.
+  package var result: DialResult {
+    switch code {
     case ECONNREFUSED: .refused
     case ETIMEDOUT: .timedOut
-    default: .failed(reason: explanation(of: reason(of: error)).description)
+    default: .failed(fault)
     }
   }
 
-  /// Returns a reason together with its remedy, if the cause lies with this machine.
-  package static func explanation(of reason: String) -> Explanation {
-    Explanation(reason, remedy: remedy(for: reason, ifRemote: ""))
+  /// The fault of a seed that this machine cannot reach.
+  package var fault: SeedFault {
+    // A connection that firewalld rejects also fails with `EHOSTUNREACH`.
+    let hint = code == EHOSTUNREACH ? "check the address, and that the machine runs and its firewall is open" : ""
+    return SeedFault(
+      code == EHOSTUNREACH || code == ENETUNREACH ? .noRoute : .connectFailed, "this machine cannot reach a seed",
+      cause: cause, remedy: remedy(ifRemote: hint))
   }
 
-  /// Returns the cause, for a log line.
-  package static func reason(of error: any Error) -> String {
-    code(of: error).map(reason(ofCode:)) ?? unnamed(error)
-  }
-
-  /// Returns the remedy for a connection that has failed for a reason; empty if that points to none.
+  /// Returns the remedy for a connection that has failed; empty if the error points to none.
   ///
   /// - Parameter remote: the remedy if the cause lies with the other side or the path to it, and not with this machine.
-  package static func remedy(for reason: String, ifRemote remote: String) -> String {
-    switch reason {
-    case Self.reason(ofCode: ECONNREFUSED), Self.reason(ofCode: ETIMEDOUT), Self.reason(ofCode: EHOSTUNREACH),
-      Self.reason(ofCode: ECONNRESET):
-      remote
-    case Self.reason(ofCode: ENETUNREACH): "check the address, or give this machine a route to it"
-    case Self.reason(ofCode: EPERM), Self.reason(ofCode: EACCES):
-      "check the firewall, the routes and the security policy of this machine"
-    case Self.reason(ofCode: EMFILE): Shortage.descriptors.remedy
+  package func remedy(ifRemote remote: String) -> String {
+    switch code {
+    case ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH, ECONNRESET: remote
+    case ENETUNREACH: "check the address, or give this machine a route to it"
+    case EPERM, EACCES: "check the firewall, the routes and the security policy of this machine"
+    case EMFILE: Shortage.descriptors.remedy
     default: ""
     }
   }
 
-  /// Returns the remedy for a port of `bind-addr` that cannot be bound; empty if the error points to none.
-  package static func bindRemedy(for error: any Error, port: UInt16) -> String {
-    switch code(of: error) {
-    case EADDRINUSE?: "stop that program, or set bind-addr to a free port"
-    case EADDRNOTAVAIL?, EINVAL?: "set bind-addr to an address of this machine"
-    case EACCES? where (1..<1024).contains(port): "set bind-addr to a port above 1023"
+  /// Returns the remedy for an address that cannot be bound; empty if the error points to none.
+  ///
+  /// - Parameter setting: the option that has the address.
+  package func bindRemedy(for setting: String = "bind-addr", port: Int) -> String {
+    switch code {
+    case EADDRINUSE?: "stop that program, or set \(setting) to a free port"
+    case EADDRNOTAVAIL?, EINVAL?: "set \(setting) to an address of this machine"
+    case EACCES? where (1..<1024).contains(port): "set \(setting) to a port above 1023"
     case EACCES?, EPERM?: "check the security policy of this machine"
-    case EAFNOSUPPORT?: "set bind-addr to an address of the other IP version"
+    case EAFNOSUPPORT?: "set \(setting) to an address of the other IP version"
     case EMFILE?: Shortage.descriptors.remedy
     default: ""
     }
   }
 
-  private static func reason(ofCode code: CInt) -> String {
+  private static func cause(ofCode code: CInt) -> String {
     switch code {
     case ECONNREFUSED: "connection refused"
     case ETIMEDOUT: "no answer in time"
-    case EHOSTUNREACH: SeedOutcome.Result.noRouteReason
-    case ENETUNREACH: SeedOutcome.Result.noNetworkReason
+    case EHOSTUNREACH: "no route to the host"
+    case ENETUNREACH: "the network is unreachable"
     case ECONNRESET: "the connection was reset"
     case EPIPE: "the connection was closed"
     case EMFILE: "no file descriptor is free"
@@ -87,6 +96,7 @@ package enum SocketFailure {
   }
 
   private static func unnamed(_ error: any Error) -> String {
+    if let error = error as? SocketAddressError.UnknownHost { return "the name '\(error.host)' could not be resolved" }
     guard let error = error as? NIOConnectionError else { return "\(error)" }
     if error.dnsAError == nil, error.dnsAAAAError == nil { return "no address of '\(error.host)' could be reached" }
     return error.host.contains("%")

@@ -28,7 +28,7 @@ enum SerfJoinResult {
   ///   - isOwnHost: whether the seed's address leads to the agent's host.
   static func result(
     of seed: Seed, before: [Member], after: [Member], local: Member, isOwnHost: Bool
-  ) -> SeedOutcome.Result {
+  ) -> DialResult {
     if let member = liveMember(at: seed, in: after, localName: local.name) { return .joined(name: member.name) }
     let known = Set(otherLiveMembers(in: before, localName: local.name).map(\.name))
     let others = otherLiveMembers(in: after, localName: local.name)
@@ -36,11 +36,8 @@ enum SerfJoinResult {
     if !added.isEmpty { return .joined(name: added.count == 1 ? added[0].name : nil) }
     if isOwnHost, seed.port == local.port { return .thisNode }
     if !others.isEmpty { return .joined(name: nil) }
-    return .failed(
-      reason: """
-        a node answers at \(seed.endpoint), but the Serf agent lists no new member: either that node is also named \
-        '\(local.name)', like this node (\(local.endpoint)), or the address leads to this node
-        """
-    )
+    let cause = "a node answers at \(seed.endpoint), but the Serf agent lists no new member"
+    let remedy = "check whether it is also named '\(local.name)', or the address leads to this node (\(local.endpoint))"
+    return .failed(.general(cause, remedy: remedy))
   }
 }

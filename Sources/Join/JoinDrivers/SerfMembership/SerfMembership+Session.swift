@@ -1,6 +1,8 @@
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
+internal import Synchronization
 
 extension SerfMembership {
   /// Keeps a connection to the agent until the task is cancelled. A lost connection is opened again, after longer and
@@ -25,8 +27,8 @@ extension SerfMembership {
       }
     }
     if isConnected {
-      logger.info(
-        "Serf agent disconnected | its node stays in the cluster", metadata: ["address": "\(configuration.agent)"])
+      let detail = "its node stays in the cluster"
+      logger.info("Serf agent disconnected", metadata: ["address": "\(configuration.agent)", "detail": "\(detail)"])
     }
   }
 
@@ -77,7 +79,7 @@ extension SerfMembership {
     while true {
       try await clock.sleep(for: configuration.refreshInterval)
       // After a connection that has lasted this long, the next failure is new, even if it has the same message.
-      lastFailure = nil
+      lastFailure.withLock { $0 = nil }
       updateMembers(try await session.members())
       await applyRequiredTags(session)
     }
@@ -93,12 +95,9 @@ extension SerfMembership {
   }
 
   private func note(_ failure: MembershipError, retryAfter wait: Duration) {
-    let isNew = lastFailure?.message != failure.message
-    lastFailure = failure
-    if isNew { eventInput.yield(.unavailable(reason: failure.description)) }
-    logger.log(
-      level: isNew ? .warning : .debug, "Serf agent unavailable | \(failure)",
-      metadata: ["next_attempt": "\(GoDuration.format(wait))"])
+    guard lastFailure.withLock({ exchange(&$0, with: failure) }) != failure else { return }
+    eventInput.yield(.unavailable(reason: failure.description))
+    logger.warning("Serf agent unavailable", failure.explanation, ["next_attempt": "\(GoDuration.format(wait))"])
   }
 }
 

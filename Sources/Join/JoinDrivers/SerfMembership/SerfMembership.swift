@@ -1,6 +1,7 @@
 package import JoinMembership
 package import JoinPrimitives
 package import Logging
+package import Synchronization
 
 /// A membership layer that uses an existing Serf agent. The driver passes seeds to the agent's RPC port, and reads its
 /// members. It never stops the agent.
@@ -18,7 +19,7 @@ package actor SerfMembership: MembershipDriver {
   var localName: String?
   var table = SerfMemberTable()
   /// The last error of the connection.
-  var lastFailure: MembershipError?
+  package nonisolated let lastFailure: Mutex<MembershipError?> = Mutex(nil)
   var requiredTags: [String: String]?
   var managedTags: Set<String> = []
   private var hasLeft = false
@@ -42,7 +43,7 @@ package actor SerfMembership: MembershipDriver {
 
   /// Reads the members from the agent. Throws `MembershipError` if it does not answer.
   package func members() async throws -> [Member] {
-    guard let session else { throw lastFailure ?? notConnected }
+    guard let session else { throw lastFailure.withLock { $0 } ?? notConnected }
     let members = try await session.members()
     // The connection may have ended in the meantime.
     if self.session != nil { updateMembers(members) }
@@ -62,7 +63,7 @@ package actor SerfMembership: MembershipDriver {
   /// for `run`.
   package nonisolated func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
     .reported { report in
-      if await self.hasLeft { return await seeds.fail(reason: "this program is stopping", report: report) }
+      if await self.hasLeft { return await seeds.fail(with: .general("this program is stopping"), report: report) }
       let join = SerfSeedJoin(
         configuration: self.configuration, dialer: self.dialer, clock: self.clock, context: context)
       await join.run(seeds, report: report)

@@ -48,25 +48,25 @@ struct SerfSeedJoin: Sendable {
         })
       await join.run(seeds, report: report)
     } catch {
-      if !Task.isCancelled { await seeds.fail(reason: "\(error)", report: report) }
+      if !Task.isCancelled { await seeds.fail(with: .general(error), report: report) }
     }
   }
 
   /// Joins through one seed. Also returns the members after the join.
   private func exchange(
     with seed: Seed, _ session: SerfSession, _ local: Member, _ members: [Member]
-  ) async -> (SeedOutcome.Result, [Member]) {
+  ) async -> (DialResult, [Member]) {
     do {
       guard try await session.join(seed.endpoint) > 0 else {
-        return (.failed(reason: "the Serf agent has joined no node there"), members)
+        return (.failed(.general("the Serf agent has joined no node there")), members)
       }
       let after = try await membersAfterJoin(through: seed, session, local)
       let isOwnHost = belongsToAgentHost(seed.address)
       return (SerfJoinResult.result(of: seed, before: members, after: after, local: local, isOwnHost: isOwnHost), after)
     } catch let error as MembershipError where error.code == .rejected {
-      return (.failed(reason: error.message), members)
+      return (.failed(.general(error.message)), members)
     } catch {
-      return (.failed(reason: "\(error)"), members)
+      return (.failed(.general(error)), members)
     }
   }
 

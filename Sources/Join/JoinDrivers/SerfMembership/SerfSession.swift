@@ -42,9 +42,8 @@ struct SerfSession: Sendable {
       return try await configuration.resolver.addresses(of: name, family: nil, timeout: configuration.connectDeadline)
     } catch {
       if error.reason == .cancelled { throw CancellationError() }
-      let cause = error.description.withoutSubject(name)
       throw MembershipError(
-        .unavailable, "cannot find the Serf agent at \(configuration.agent): \(cause)", remedy: error.remedy)
+        .unavailable, "cannot find the Serf agent at \(configuration.agent): \(error.cause)", remedy: error.remedy)
     }
   }
 

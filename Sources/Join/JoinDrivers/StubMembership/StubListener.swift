@@ -17,9 +17,7 @@ struct StubListener: Sendable {
         .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
         .serverChannelInitializer { channel in
           channel.eventLoop.makeCompletedFuture {
-            let pause = AcceptPause {
-              logger.warning("\($0)", metadata: ["address": "\(endpoint)", "cause": "\($1)", "membership": "stub"])
-            }
+            let pause = AcceptPause(logger: logger)
             try channel.pipeline.syncOperations.addHandler(pause)
           }
         }
@@ -30,8 +28,8 @@ struct StubListener: Sendable {
         .bind(to: try SocketAddress(packedIPAddress: ByteBuffer(bytes: address.bytes), port: Int(port)))
         .get()
     } catch {
-      let cause = "cannot bind the stub's port \(endpoint): \(SocketFailure.reason(of: error))"
-      let remedy = SocketFailure.bindRemedy(for: error, port: port)
+      let cause = "cannot bind the stub's port \(endpoint): \(SocketFailure(error).cause)"
+      let remedy = SocketFailure(error).bindRemedy(port: Int(port))
       let advice = remedy.isEmpty ? "other stubs cannot join this one" : "to let other stubs join this one, \(remedy)"
       logger.warning("\(cause); \(advice)")
       return nil

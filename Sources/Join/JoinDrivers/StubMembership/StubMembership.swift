@@ -55,13 +55,13 @@ package actor StubMembership: MembershipDriver {
 
   package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     .reported { report in
-      if await self.hasLeft { return await seeds.fail(reason: "this stub node has left", report: report) }
+      if await self.hasLeft { return await seeds.fail(with: .general("this stub node has left"), report: report) }
       let endpoint = await self.local.endpoint
       await withDiscardingTaskGroup { group in
         for await seeds in seeds {
           group.addTask {
             let own: Set<HostPort> = Set(await self.listener.ownSeeds(among: seeds).map(\.endpoint) + [endpoint])
-            for seed in seeds where own.contains(seed.endpoint) { report(SeedOutcome(seed: seed, result: .thisNode)) }
+            for seed in seeds where own.contains(seed.endpoint) { report(SeedOutcome(seed, .thisNode)) }
             for await outcome in self.dialer.probe(seeds.filter { !own.contains($0.endpoint) }) {
               report(await self.record(outcome))
             }
@@ -112,13 +112,13 @@ package actor StubMembership: MembershipDriver {
   private func record(_ outcome: SeedOutcome) -> SeedOutcome {
     let seed = outcome.seed
     let known = others.values.first { $0.endpoint == seed.endpoint }
-    let hasJoined = if case .joined = outcome.result { true } else { false }
+    let hasJoined = outcome.dialResult.isJoined
     guard hasJoined || known != nil else { return outcome }
     let name = known?.name ?? "stub-\(seed.endpoint)"
     set(
       Member(
         name: name, address: seed.address, port: seed.port ?? local.port, tags: known?.tags ?? [:],
         status: hasJoined ? .alive : .failed))
-    return hasJoined ? SeedOutcome(seed: seed, result: .joined(name: name)) : outcome
+    return hasJoined ? SeedOutcome(seed, .joined(name: name)) : outcome
   }
 }

@@ -104,9 +104,9 @@ package struct ClusterMemory: Sendable, Equatable {
     return known.contains(node) || !names.contains(node.name) && known.times.keys.contains { $0.name == node.name }
   }
 
-  /// Records the current members. Returns a warning if they show that another cluster has merged with this one.
-  package mutating func observe(_ census: Census, during run: inout ProgramRun, at now: Int64) -> String? {
-    let warning: String? = mergeWarning(census, run)
+  /// Records the current members. If they show that another cluster has merged with this one, returns its nodes.
+  package mutating func observe(_ census: Census, during run: inout ProgramRun, at now: Int64) -> [KnownNode]? {
+    let merged: [KnownNode]? = mergedNodes(census, run)
     strangers.remove { node, _ in census.lists(node) }
     strangeWorkers.remove { node, _ in census.lists(node) }
     run.observe(census, remembering: self, at: now)
@@ -125,7 +125,7 @@ package struct ClusterMemory: Sendable, Equatable {
     let seen: [String] = chosen.compactMap(\.value.last) + census.voters.values.joined().map(\.name)
     names.add(seen.filter(Self.isValidName), at: now)
     forget(before: now - Self.lifetime)
-    return warning
+    return merged
   }
 
   /// Records what an exchange with a seed has shown.
@@ -162,20 +162,16 @@ package struct ClusterMemory: Sendable, Equatable {
     servers.add(live, at: now)
   }
 
-  /// Returns the `clusters merged` warning if nodes of another cluster have become members. This is the only source of
-  /// that warning, whether the merge was caused by this node's join, by another node's join or by gossip.
-  private func mergeWarning(_ census: Census, _ run: ProgramRun) -> String? {
-    func warning(_ others: [KnownNode]) -> String {
-      "clusters merged | the cluster of \(ClusterView.describe(others)) is now part of this one; if they must stay "
-        + "separate, correct the entries of both"
-    }
+  /// Returns the nodes of another cluster that have become members, whether by this node's join, by another node's
+  /// join or by gossip; nil if no cluster has merged with this one.
+  private func mergedNodes(_ census: Census, _ run: ProgramRun) -> [KnownNode]? {
     for (group, voters) in census.voters where run.isComplete(group) {
       let met: [Member] = voters.filter { strangers.contains(KnownNode($0)) }
       // A single server may have been moved here on purpose, so it counts as a merge only if it is a cluster by itself.
-      if met.count < voters.count, met.count > 1 || met.formCluster { return warning(met.map(KnownNode.init)) }
+      if met.count < voters.count, met.count > 1 || met.formCluster { return met.map(KnownNode.init) }
     }
     let met: [KnownNode] = strangeWorkers.times.keys.filter(census.lists)
-    return census.voters.isEmpty && met.count >= ClusterView.smallestCluster ? warning(met) : nil
+    return census.voters.isEmpty && met.count >= ClusterView.smallestCluster ? met : nil
   }
 
   private mutating func forget(before limit: Int64) {

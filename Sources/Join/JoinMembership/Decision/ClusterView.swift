@@ -143,7 +143,7 @@ package struct ClusterView: Sendable {
   }
 
   /// Returns the first few nodes as `name@address`, followed by "and N more" if there are more.
-  static func describe(_ nodes: some Collection<KnownNode>) -> String {
+  package static func describe(_ nodes: some Collection<KnownNode>) -> String {
     let shown: [String] = nodes.sorted().prefix(shownMembers).map { "\($0.name.prefix(64))@\($0.endpoint)" }
     return shown.joined(separator: ", ") + (nodes.count > shown.count ? " and \(nodes.count - shown.count) more" : "")
   }

@@ -55,6 +55,7 @@ package enum JoinObstacle: Sendable, Equatable {
   /// This node or the seed lists a server as alive, but that server does not answer.
   case silentServer(KnownNode)
 
+  package static let startingSummary: String = "a node is not ready"
   package static let startingDkronCause: String =
     "is a Dkron that has not finished its start, since it lacks the tag port"
   package static let startingDkronRemedy: String =
@@ -63,37 +64,37 @@ package enum JoinObstacle: Sendable, Equatable {
     "a server with bootstrap-expect 1 elects itself; for separate clusters, correct the entries; for one cluster, "
     + "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)"
 
-  private static let moveRemedy: String =
-    "to move only a node, stop it, force-leave it in its cluster, and give it entries that find only the other one"
-
-  /// The summary for the finding that a seed belongs to another cluster.
-  package var summary: String {
+  /// Returns the result to report for the seed. `side` describes the node that would have joined.
+  package func result(side: String = "this node") -> DialResult {
     switch self {
-    case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true):
-      "the entries find separate clusters, since a server has elected itself"
-    case .equalClusters: "the entries find separate clusters"
-    case .serversMayRun: "the entries find new servers, but the old ones may still run"
-    case .otherProduct: "an entry finds another product or pool"
-    case .otherDatacenter: "an entry finds another datacenter"
-    default: "an entry finds another cluster"
-    }
-  }
-
-  /// Returns the result to report for the seed. In its text, `program` is the name of this executable, and `side`
-  /// describes the node that would have joined.
-  package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {
-    let reason: String = explanation(program: program, side: side).description
-    return switch self {
     case .otherProduct, .otherDatacenter, .twoClusters, .equalClusters, .serversMayRun, .otherVoters:
-      .otherCluster(reason: reason)
-    default: .failed(reason: reason)
+      .otherCluster(fault(side: side))
+    default: .failed(fault(side: side))
     }
   }
 
-  /// Returns the cause and the remedy. In their text, `program` is the name of this executable, and `side` describes
-  /// the node that would have joined.
-  package func explanation(program: String, side: String) -> Explanation {
-    Explanation(cause(side: side), remedy: remedy(program: program, side: side))
+  /// Returns the fault of a seed that `side` does not join.
+  package func fault(side: String) -> SeedFault {
+    var fault = SeedFault(finding.kind, finding.summary, cause: cause(side: side), remedy: remedy(side: side))
+    if case .duplicateName(let own, _, _) = self { fault.sharedName = own.name }
+    return fault
+  }
+
+  private var finding: (kind: Finding.Kind, summary: String) {
+    switch self {
+    case .startingDkron, .startingAlertmanager: (.starting, Self.startingSummary)
+    case .duplicateName, .formerOwner: (.nameConflict, "a name conflict blocks the join")
+    case .silentServer: (.silentServer, "this node would not join a seed yet")
+    case .newcomer: (.unknownServer, "this node would not join a seed")
+    case .earlierEvents, .seedWouldReplay: (.earlierEvents, "a join would replay earlier events")
+    case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true):
+      (.otherCluster, "the entries find separate clusters, since a server has elected itself")
+    case .equalClusters: (.otherCluster, "the entries find separate clusters")
+    case .serversMayRun: (.otherCluster, "the entries find new servers, but the old ones may still run")
+    case .otherProduct: (.otherCluster, "an entry finds another product or pool")
+    case .otherDatacenter: (.otherCluster, "an entry finds another datacenter")
+    default: (.otherCluster, "an entry finds another cluster")
+    }
   }
 
   private func cause(side: String) -> String {
@@ -143,9 +144,9 @@ package enum JoinObstacle: Sendable, Equatable {
     }
   }
 
-  private func remedy(program: String, side: String) -> String {
+  private func remedy(side: String) -> String {
     func join(_ node: KnownNode?, flag: String = "") -> String {
-      "'\(program) join \(flag)\(node?.endpoint.description.shellWord ?? "ADDRESS")'"
+      SuggestedCommand.text("join \(flag)\(node?.endpoint.description.shellWord ?? "ADDRESS")")
     }
     func merge(_ servers: [KnownNode]) -> String {
       "merge them on purpose with \(join(servers.min(), flag: "--merge ")), at the risk of their data"
@@ -158,9 +159,8 @@ package enum JoinObstacle: Sendable, Equatable {
     case .otherDatacenter(let own, _): "use seeds in '\(own)'"
     case .twoClusters(_, _, let seed, .follow):
       "start this cluster's servers and correct the entries, or if they are gone for good, run \(join(seed.min()))"
-    case .twoClusters(_, _, let seed, .merge):
-      "correct the entries, or \(merge(seed)); \(Self.moveRemedy)"
-    case .twoClusters(_, _, let seed, .confirm): "check the address, or \(merge(seed)); \(Self.moveRemedy)"
+    case .twoClusters(_, _, let seed, .merge): "correct the entries, or \(merge(seed))"
+    case .twoClusters(_, _, let seed, .confirm): "check the address, or \(merge(seed))"
     case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true): Self.selfElectionRemedy
     case .equalClusters(let one, let other, isSelfElected: false):
       "correct the entries, or choose one with \(join(one.min())) or \(join(other.min()))"
@@ -174,7 +174,8 @@ package enum JoinObstacle: Sendable, Equatable {
       "stop this server or correct its entries; to add it to that cluster, start Dkron with an empty data-dir"
     case .earlierEvents(let failure): "\(failure.remedy), or accept the replay with sidecar-replay-events"
     case .seedWouldReplay(let seed):
-      "give it entries that find this cluster, or accept the replay with '\(program) join \(seed.description.shellWord)'"
+      "give it entries that find this cluster, or accept the replay with "
+        + SuggestedCommand.text("join \(seed.description.shellWord)")
     case .unreadSeeds: "wait"
     case .betterSeed: "wait, or correct the entries if it is not meant"
     case .startingDkron: Self.startingDkronRemedy

@@ -60,11 +60,11 @@ package struct JoinVerdict: Sendable, Equatable {
 
 /// The result of a gossip exchange with one seed, together with the verdict about that seed.
 package struct ExchangeResult: Sendable, Equatable {
-  package let result: SeedOutcome.Result
+  package let result: DialResult
   /// The decision about the seed; nil if the exchange ended before a decision was made.
   package let verdict: JoinVerdict?
 
-  package init(_ result: SeedOutcome.Result, _ verdict: JoinVerdict? = nil) {
+  package init(_ result: DialResult, _ verdict: JoinVerdict? = nil) {
     self.result = result
     self.verdict = verdict
   }

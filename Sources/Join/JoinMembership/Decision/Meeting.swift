@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 /// A request to ping some nodes by name, because a join decision depends on whether they answer.
 ///
 /// The request is thrown as an error so that a rule can make it from any nested call, but it is not a failure. The
@@ -8,7 +6,8 @@ package struct RollCall: Error, Sendable {
   /// The maximum number of ping results to collect in one exchange. Without a limit, a seed that lists new servers each
   /// time could keep the exchange going forever.
   package static let answerLimit: Int = 256
-  package static let tooMany: SeedOutcome.Result = .failed(reason: "the servers of the seed keep changing; see its log")
+  package static let tooMany: DialResult = .failed(
+    .general("the servers of the seed keep changing", remedy: "see its log"))
 
   package let nodes: [KnownNode]
 }

@@ -90,13 +90,11 @@ extension Finding {
   /// Merges a finding of the same kind into this one, except for its details.
   fileprivate mutating func unite(with other: Finding) {
     worsen(to: other.severity)
-    let hasSeveralObstacles = kind == .otherCluster && summary != other.summary
     // Prefer the running agent's words. Unlike a test, the agent knows the past, such as that an address has worked.
     if seconds == nil, other.seconds != nil {
       summary = other.summary
       if details.isEmpty || subject == other.subject { remedy = other.remedy }
     }
-    if hasSeveralObstacles { summary = "an entry finds another cluster" }
     seconds = [seconds, other.seconds].compactMap(\.self).max()
   }
 
@@ -105,14 +103,13 @@ extension Finding {
     worsen(to: symptom.severity)
     // Append the remedy for the failed join, because it is the next step once the cause is fixed. An example is a
     // reload after the agent has given up.
-    if symptom.actsAs == .notJoined, let next = symptom.remedy { remedy = remedy?.withRemedy(next) ?? next }
+    if symptom.isMissingJoin, let next = symptom.remedy { remedy = remedy?.withRemedy(next) ?? next }
     // The details already state the cause, so the summary can state the consequence, as in `join-status`. Take the
     // symptom's summary if this finding is its only cause. If the symptom endangers the cluster, take its summary even
     // if it has several causes.
     let isWorthSaying = symptom.depth > .state || symptom.depth == .state && isOnlyCause
     if isWorthSaying, !details.isEmpty, symptom.rank <= rank {
-      kind = symptom.kind
-      actsAs = symptom.actsAs
+      code = symptom.code
       summary = symptom.summary
     }
   }

@@ -28,6 +28,9 @@ package struct Diagnosis: Sendable, Equatable, Codable {
   /// The findings that raise alerts and make `doctor` fail.
   package var problems: [Finding] { findings.filter { $0.severity == .problem } }
 
+  /// The entries, seeds and members that the findings show with their causes. A view need not name them again.
+  package var namedSubjects: Set<String> { Set(findings.flatMap(\.shownDetails).joined().map(\.subject)) }
+
   /// Returns the findings, except those that are explained by another problem or pending finding in the list.
   package static func unexplained(among findings: [Finding]) -> [Finding] {
     let faults = Set(findings.filter { $0.severity != .note }.map(\.kind))

@@ -1,5 +1,5 @@
 extension Finding {
-  /// All kinds of findings. Their raw values appear in metrics and JSON.
+  /// All kinds of findings. The raw value of `reported` appears in metrics and JSON.
   package enum Kind: String, Sendable, CaseIterable, Codable {
     // The problems that a running agent raises, the worst first.
     case program
@@ -11,16 +11,24 @@ extension Finding {
     case address
     case membersLost = "members_lost"
     case unreachable
+    /// Members cannot reach a program, because it listens only on loopback addresses.
+    case loopbackUnreachable
     case notListening = "not_listening"
     case programStarting = "program_starting"
     case otherCluster = "other_cluster"
+    /// A seed has refused the gossip exchange. A test of `doctor` can say more precisely why.
+    case refusedExchange
     case nameConflict = "name_conflict"
     case notJoined = "not_joined"
+    /// This node has not joined, and its lookups keep failing.
+    case notJoinedAfterOutage
     case rpcBlocked = "rpc_blocked"
     case mixedVersions = "mixed_versions"
     case notFollowing = "not_following"
     case deadVoter = "dead_voter"
     case udpBlocked = "udp_blocked"
+    /// No UDP packet reaches a program, because it listens only on loopback addresses.
+    case loopbackUDPBlocked
     case lookupFailed = "lookup_failed"
     case reloadFailed = "reload_failed"
     case programFile = "program_file"
@@ -30,13 +38,22 @@ extension Finding {
     case agentHangs = "agent_hangs"
     case noNetwork = "no_network"
     case configuration
+    case noEntries
     case agent
     case severalClusters = "several_clusters"
+    /// Clusters that are meant to be separate have a node name in common.
+    case nameInSeveralClusters
     case nothingFound = "nothing_found"
     case otherKey = "other_key"
     case noGossip = "no_gossip"
     case refused
     case timedOut = "timed_out"
+    /// No route leads from this machine to a seed.
+    case noRoute
+    /// The connection to a seed has failed for another reason.
+    case connectFailed
+    /// A join has failed for a reason that has no code of its own.
+    case joinFailed
     case wrongAddress = "wrong_address"
     case wrongMTU = "wrong_mtu"
     case noState = "no_state"
@@ -56,7 +73,24 @@ extension Finding {
     case fewServers = "few_servers"
     case unusedEntries = "unused_entries"
     case lookupWarning = "lookup_warning"
+    case foreignAddress
     case alone
+
+    /// The kind under which users see this one. Kinds that share it differ only in their rank and depth.
+    package var reported: Kind {
+      switch self {
+      case .loopbackUnreachable, .noRoute, .connectFailed, .joinFailed: .unreachable
+      case .refusedExchange: .otherCluster
+      case .notJoinedAfterOutage: .lookupFailed
+      case .loopbackUDPBlocked: .udpBlocked
+      case .noEntries: .configuration
+      case .nameInSeveralClusters: .nameConflict
+      case .foreignAddress: .address
+      default: self
+      }
+    }
+
+    package func encode(to encoder: any Encoder) throws { try reported.rawValue.encode(to: encoder) }
 
     /// The position of this kind in `allCases`. A lower rank means a worse finding.
     var rank: Int { Self.allCases.firstIndex(of: self) ?? .max }
@@ -98,11 +132,18 @@ extension Finding {
       case .fewServers, .leaderUnknown: Traits(.servers, .overview, [])
       case .unusedEntries, .lookupWarning: Traits(.entries, .overview, [.blocksJoin])
       case .alone: Traits(.join, .overview, [.blocksJoin])
+      case .loopbackUnreachable, .loopbackUDPBlocked: reported.traits.at(.node)
+      case .refusedExchange: reported.traits.at(.cluster)
+      case .notJoinedAfterOutage: reported.traits.at(.state)
+      case .noRoute, .connectFailed, .joinFailed: reported.traits.at(.silence)
+      case .noEntries, .nameInSeveralClusters, .foreignAddress: reported.traits.at(.overview)
       }
     }
 
-    /// Returns the kinds that have a property, the worst first.
-    package static func all(_ property: Property) -> [Kind] { allCases.filter { $0.has(property) } }
+    /// Returns the reported kinds that have a property, the worst first.
+    package static func all(_ property: Property) -> [Kind] {
+      allCases.filter { $0.reported == $0 && $0.has(property) }
+    }
 
     package func has(_ property: Property) -> Bool { traits.properties.contains(property) }
   }
@@ -122,6 +163,8 @@ extension Finding {
       self.properties = properties
       self.twin = twin
     }
+
+    fileprivate func at(_ depth: Depth) -> Traits { Traits(stage, depth, properties, twin: twin) }
   }
 
   /// A flag that applies to some kinds of findings.

@@ -5,25 +5,13 @@ extension Finding {
   /// The summary of the note that no entry leads to another node.
   package static let onlyThisNode: String = "the entries find only this node"
   /// The advice for that note.
-  package static let firstNodeHint: String =
-    "this is correct for the first node of a cluster; on any other node, check the entries"
+  package static let firstNodeHint: String = "unless this is the first node of a cluster, check the entries"
 
   /// Returns the finding that the lookups of some entries fail.
   package static func failedLookups(_ entries: [Detail], severity: Severity = .problem) -> Finding {
     Finding(
       .lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity,
       subject: .entries)
-  }
-
-  /// Returns the finding that some seeds belong to another cluster. `obstacle` is nil if the gossip exchange itself was
-  /// refused, for example because the keys differ.
-  package static func otherCluster(_ seeds: [Detail], because obstacle: JoinObstacle?) -> Finding {
-    let summary = obstacle?.summary ?? "a seed has another key, or other gossip settings"
-    // While an operator is changing the entries, they may briefly find two clusters. The delay allows for that.
-    var finding = Finding(.otherCluster, summary, details: seeds, delay: .seconds(20), subject: .nodes)
-    // A test of `doctor` can say more precisely why an exchange was refused. Lower the depth so that its finding wins.
-    if obstacle == nil { finding.ownDepth = .cluster }
-    return finding
   }
 
   /// Returns the finding that members repeatedly suspect a node of having failed. `hasWorked` says whether any member
@@ -126,7 +114,7 @@ extension Finding {
     finding.remedy = "set its bind-addr to an address that members can reach, and restart it"
     // The RPC port is bound to the same loopback address, so this finding also explains why that port is unreachable.
     finding.explains = [.rpcPort(program.name)]
-    finding.ownDepth = .node
+    finding.code = kind == .unreachable ? .loopbackUnreachable : .loopbackUDPBlocked
     return finding
   }
 

@@ -48,12 +48,16 @@ package struct Finding: Sendable, Equatable, Codable {
     case newServers(RaftGroup)
   }
 
-  private enum CodingKeys: CodingKey { case kind, severity, summary, details, remedy, overrides, quote, seconds }
+  private enum CodingKeys: String, CodingKey {
+    case code = "kind"
+    case severity, summary, details, remedy, overrides, quote, seconds
+  }
 
   /// The maximum number of characters of a summary, a cause or a remedy.
   static let textLimit: Int = 1000
 
-  package internal(set) var kind: Kind
+  /// The exact kind, which decides how the finding is ranked and merged.
+  package var code: Kind
   package var severity: Severity
   /// What is wrong, in one line.
   package internal(set) var summary: String
@@ -83,18 +87,13 @@ package struct Finding: Sendable, Equatable, Codable {
   package var about: [Subject] = []
   /// Subjects, in addition to `about`, whose faults this finding explains.
   package var explains: [Subject] = []
-  /// If set, the finding is ranked and merged as if it had this kind. Use this when the rank and depth of `kind` do not
-  /// fit the situation.
-  package var actsAs: Kind?
-  /// If set, overrides the `Depth` that the finding would get from its kind.
-  package var ownDepth: Depth?
 
   package init(
     _ kind: Kind, _ summary: String, details: [Detail] = [], remedy: String? = nil, severity: Severity = .problem,
     delay: Duration = .zero, topic: [String] = [], explainedBy: Set<Kind> = [], subject: Subject? = nil,
     about: [Subject] = []
   ) {
-    self.kind = kind
+    code = kind
     self.severity = severity
     self.summary = summary.excerpt(limit: Self.textLimit)
     self.details = details
@@ -114,8 +113,12 @@ package struct Finding: Sendable, Equatable, Codable {
     self.init(kind, explanation.cause, remedy: explanation.remedy, severity: severity, delay: delay, about: about)
   }
 
-  var rank: Int { (actsAs ?? kind).rank }
-  var depth: Depth { ownDepth ?? (actsAs ?? kind).traits.depth }
+  /// The kind under which users see the finding.
+  package var kind: Kind { code.reported }
+  /// Whether the finding says that the attempts to join fail.
+  package var isMissingJoin: Bool { code == .notJoined || code == .notJoinedAfterOutage }
+  var rank: Int { code.rank }
+  var depth: Depth { code.traits.depth }
 
   /// The whole finding as one string, for a log line or a field that cannot hold a list.
   package var message: String {

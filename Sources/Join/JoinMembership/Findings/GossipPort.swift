@@ -1,7 +1,7 @@
 /// Chooses the advice for a seed that accepts connections, but does not answer gossip. The advice depends on whether
 /// the dialed port is likely to be the right gossip port.
 package struct GossipPort: Sendable {
-  package let dialed: UInt16
+  private let dialed: UInt16
   private let own: UInt16?
   private let product: Product
 
@@ -14,16 +14,15 @@ package struct GossipPort: Sendable {
     self.product = product
   }
 
-  /// Whether the dialed port is the product's default gossip port, or the gossip port of the node that would join.
-  package var isLikelyRight: Bool { dialed == own || dialed == product.usualPort }
-
-  /// The advice for the operator. If the port is probably wrong, the advice is to correct it. Otherwise, the advice is
-  /// to check whether another program answers at that port.
-  package var remedy: String {
-    if isLikelyRight {
-      return "check whether a proxy, a service mesh or another program takes the gossip port \(dialed)"
+  /// Returns the advice for the operator.
+  ///
+  /// The port is probably wrong, unless it is the product's default or that of the node that would join. `suspect` is
+  /// a cause other than a proxy that fits the observation at the right port.
+  package func remedy(ifRight suspect: String? = nil) -> String {
+    guard dialed == own || dialed == product.usualPort else {
+      return "use the seed's gossip port, " + (product.usualPort.map { "usually \($0)" } ?? Product.usualPorts)
     }
-    return "use the seed's gossip port, " + (product.usualPort.map { "usually \($0)" } ?? Product.usualPorts)
+    return "check whether \(suspect.map { "\($0), or " } ?? "")a proxy or a service mesh takes the port"
   }
 }
 

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 // The findings that explain why this node finds no leader. This node may be cut off from the leader. So unless all
 // voters have answered, the messages only say what this node sees.
 extension Leadership {
@@ -31,7 +33,7 @@ extension Leadership {
       .noLeader, "\(servers.id) probably has no leader",
       details: details(of: replacedTooLate, "failed before a replacement could get a vote", about: subjects(ofLost:)),
       remedy:
-        "\(Self.majorityRemedy); if \(ownCommand) shows a leader, remove each, as with \(local.forceLeave(example))",
+        "\(Self.majorityRemedy); if \(ownCommand) shows a leader, remove each, as with \(SuggestedCommand.forceLeave(example))",
       delay: .zero)
   }
 
@@ -160,7 +162,7 @@ extension Leadership {
     let lowering = isFirstStart && !servers.live.isEmpty ? "; or lower bootstrap-expect and restart the servers" : ""
     switch local.entries {
     case .missing:
-      let remedy = "add entries that find the servers, and run '\(local.program) reload'"
+      let remedy = "add entries that find the servers, and run \(SuggestedCommand.text("reload"))"
       return ([Finding.Detail("retry-join", cause: "there are no entries")], remedy + lowering)
     case .allJoined:
       let cause = "no \(servers.live.isEmpty ? "" : "further ")server is among the seeds"

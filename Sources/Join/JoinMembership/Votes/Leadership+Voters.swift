@@ -85,7 +85,7 @@ extension Leadership {
       servers.live.count >= servers.live.expectedServers ?? .max
       || servers.live.contains { server in !voters.contains { $0.name == server.name } }
     let restart = "start it again with its node-name, or if it is gone for good, "
-    let removal = "run \(local.forceLeave(name)) beside a live server"
+    let removal = "run \(SuggestedCommand.forceLeave(name)) beside a live server"
     let byHand = hasReplacement ? removal : "start a replacement and \(removal)"
     // The sidecars remove a server only by the list of a known leader.
     guard local.removalDelay > .zero, !isLeaderUnknown else {

@@ -211,10 +211,9 @@ package struct Leadership: Sendable, Equatable {
     }
   }
 
-  /// Returns one line that names the leader and the voters, or says why they are unknown. `program` is the name of this
-  /// executable, for use in suggested commands.
-  package func summary(program: String) -> String {
-    guard isChecked else { return "\(servers.id): votes not checked\(whyUnchecked(program: program))" }
+  /// Returns one line that names the leader and the voters, or says why they are unknown.
+  package var summary: String {
+    guard isChecked else { return "\(servers.id): votes not checked\(whyUnchecked)" }
     let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))
     if leaders.count > 1 { return "\(servers.id): \(leaders.count) leaders (\(leaders.abridged))" }
     let head: String =
@@ -232,10 +231,10 @@ package struct Leadership: Sendable, Equatable {
       + " (\(lists.filter { !$0.names.isEmpty }.map { $0.label + $0.names.abridged }.joined(separator: "; ")))"
   }
 
-  private func whyUnchecked(program: String) -> String {
+  private var whyUnchecked: String {
     if servers.live.isEmpty { return ", since this node sees no live server" }
     if let (name, reason) = silentServers.first { return " (\(name.prefix(64)): \(reason)); run \(ownCommand)" }
     return servers.id.product == .dkron
-      ? " on this node; run '\(program) doctor', or ask the sidecar of a server" : "; run \(ownCommand)"
+      ? " on this node; run \(SuggestedCommand.text("doctor")), or ask the sidecar of a server" : "; run \(ownCommand)"
   }
 }

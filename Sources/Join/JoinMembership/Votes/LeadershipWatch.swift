@@ -117,7 +117,7 @@ package struct LeadershipWatch: Sendable {
     // There may be many nodes that are not regular callers, so they ask rarely. During a fault they ask more often, so
     // that they see it end before it is raised as a problem.
     guard result.isChecked else { return .seconds(60) }
-    return result.findings(LocalFacts(program: "")).allSatisfy { $0.severity == .note } ? .seconds(300) : Self.interval
+    return result.findings(LocalFacts()).allSatisfy { $0.severity == .note } ? .seconds(300) : Self.interval
   }
 
   /// Returns whether this node regularly asks the servers for their voters. All servers do. Among the workers, and

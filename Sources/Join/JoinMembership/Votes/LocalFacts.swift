@@ -11,8 +11,6 @@ package struct LocalFacts: Sendable {
     case incomplete
   }
 
-  /// The name of this program.
-  let program: String
   package var entries: Entries = .incomplete
   /// The value of the setting `sidecar-remove-dead-servers`: how long a server must be dead before the sidecar removes
   /// it. Zero if the sidecar never removes servers.
@@ -22,10 +20,5 @@ package struct LocalFacts: Sendable {
   /// The names of the recent former leaders, for each group that a running sidecar has seen lose its leader repeatedly.
   package var changingLeaders: [RaftGroup: [String]] = [:]
 
-  package init(program: String) {
-    self.program = program
-  }
-
-  /// Returns the command that marks a member as left, in quotes.
-  package func forceLeave(_ name: String) -> String { "'\(program) force-leave \(name.asArgument)'" }
+  package init() {}
 }

@@ -1,5 +1,3 @@
-internal import JoinPrimitives
-
 /// Decides which RPC ports the sidecar of Dkron's leader tests.
 ///
 /// Gossip lists a worker as alive even if no job can reach its RPC port. So the port of each member is tested once, and

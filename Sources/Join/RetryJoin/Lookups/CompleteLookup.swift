@@ -1,19 +1,13 @@
 import JoinDiscovery
 package import JoinPrimitives
-import LocalSystem
 
 /// Looks up all addresses of a list of entries, and fails if any address may be missing. Use this type for decisions
 /// that depend on an address being absent.
 package actor CompleteLookup {
-  /// The reason why addresses may be missing.
-  package struct Failure: Error, CustomStringConvertible {
-    package let description: String
-  }
-
   private var hold = Hold<ContinuousClock.Instant>()
   private var random: SeededGenerator = .init(seed: .random(in: .min ... .max))
   /// The failure that paused the lookups. `run` throws it again until `hold` ends.
-  private var failure: Failure?
+  private var failure: Explanation?
 
   package init() {}
 
@@ -24,32 +18,23 @@ package actor CompleteLookup {
   ///
   /// Some errors, such as throttling, get worse with more requests. After such an error, this method makes no requests
   /// and throws the same error, for as long as the retry loop would pause the entry (see `Hold`).
-  package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Failure) -> Set<HostPort> {
+  package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Explanation) -> Set<HostPort> {
     if let failure, hold.remaining(at: .now) != nil { throw failure }
     var pages = CollectedPages(keepingAll: true)
     for source in sources {
       let report = await source.lookUp(into: &pages)
       if let error = report.error {
-        let failure = Failure(description: "\(source.entry.label): \(report.summary)")
+        let failure = Explanation("\(source.entry.label): \(error.cause)", remedy: error.remedy)
         _ = hold.record(error, at: .now, using: &random)
         self.failure = failure
         throw failure
       }
       if pages.isPartial {
-        let remedy = pages.partialCause ?? Self.possibleCauses(in: report, of: source.entry).joined(separator: "; ")
-        throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
+        let remedy = pages.partialCause ?? report.warnings.first ?? "see what '\(ProgramName.current) discover' skips"
+        throw Explanation("\(source.entry.label): the results may be incomplete", remedy: remedy)
       }
     }
     hold = Hold()
     return Set(pages.all?.map { HostPort($0.address, port: $0.port ?? joinPort) } ?? [])
-  }
-
-  /// Returns possible reasons and remedies for an incomplete lookup whose pages give no cause. The warnings of the
-  /// lookup are included, although they may be unrelated.
-  private static func possibleCauses(in report: EntryReport, of entry: LoopEntry) -> [String] {
-    var causes = Array(report.warnings.prefix(2))
-    if entry.label.contains(" max=") { causes.append("remove max=") }
-    if causes.isEmpty || !report.skipped.isEmpty { causes.append("see what '\(ProgramName.current) discover' skips") }
-    return causes
   }
 }

@@ -38,7 +38,7 @@ struct Backoff: Sendable, Equatable {
     return wait
   }
 
-  /// Starts the ramp again, after a join.
+  /// Starts the ramp again.
   mutating func reset() {
     last = Self.floor
     total = .zero

@@ -16,8 +16,8 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   private(set) var clusters: ClusterMemory = .init()
   private(set) var run: ProgramRun = .init()
   private(set) var census: Census = .init()
-  /// A warning that two clusters have merged. It is kept until `takeMergeWarning` is called.
-  private var mergeWarning: String?
+  /// The nodes of another cluster that has merged with this one. They are kept until `takeMergedNodes` is called.
+  private var mergedNodes: [KnownNode]?
   private var hasFile: Bool = false
   private var lastSave: Instant?
   /// The time at which the unsaved changes will be saved; nil if there are none.
@@ -56,7 +56,7 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     let old = clusters
     let second = seconds(at: now)
     if let exchange { clusters.learn(from: exchange, during: &run, at: second) }
-    mergeWarning = clusters.observe(census, during: &run, at: second) ?? mergeWarning
+    mergedNodes = clusters.observe(census, during: &run, at: second) ?? mergedNodes
 
     let hasNewServers =
       old.servers.times.keys != clusters.servers.times.keys || old.strangers.times.keys != clusters.strangers.times.keys
@@ -71,7 +71,7 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
 
   mutating func forgetPeers() { clusters.forgetPeers() }
   mutating func endFirstAttempt() { run.isFirstAttempt = false }
-  mutating func takeMergeWarning() -> String? { mergeWarning.take() }
+  mutating func takeMergedNodes() -> [KnownNode]? { mergedNodes.take() }
 
   mutating func save(at now: Instant) -> RetryJoinAction {
     refresh(at: now)

@@ -77,13 +77,34 @@ package enum RetryJoinAction: Sendable, Equatable {
   case probe([Seed])
   /// Log the result of an attempt.
   case report(AttemptReport)
+  /// Log the failures of seeds before the attempt has ended.
+  case reportSeeds(SeedCounts, AssumedPort?)
+  /// Log those of the entries that have not answered yet.
+  case reportSlowLookups([RetryJoinStatus.Entry])
   /// Log that a seed that had been blocked is now joined.
   case reportAwaited(AttemptReport.Peer)
   /// Write the memory to the peers file. `at` is the current time in seconds, on the same scale as the times in the
   /// memory.
   case save(ClusterMemory, at: Int64)
   /// Log a warning.
-  case warn(String)
+  case warn(LoopWarning)
   /// Report that the limit on attempts or time is reached. With the policy `exit`, the loop ends with this error.
   case giveUp(RetryJoinExhausted)
+}
+
+/// Something that the operator should know, other than the result of a lookup or an attempt.
+package enum LoopWarning: Sendable, Equatable {
+  case allMembersLost
+  case allLookupsPaused(for: Duration)
+  /// The service has refused the password of the entry.
+  case lookupsPaused(LoopEntry, for: Duration)
+  /// A rule blocks the seed for now.
+  case blockedSeed(HostPort, SeedFault)
+  /// A seed that was blocked has turned out to be in another cluster.
+  case awaitedSeedFailed(HostPort, SeedFault)
+  /// A joined node has found a seed of another cluster.
+  case otherCluster(HostPort, SeedFault)
+  /// The node has followed new servers, and has marked these failed members as left.
+  case followedNewServers(leaving: [String])
+  case clustersMerged(with: [KnownNode])
 }

@@ -81,7 +81,7 @@ extension RetryJoinStateMachine {
     return RetryJoinStatus(
       phase: statusPhase, attempt: loop.attempt, hasGivenUp: loop.hasGivenUp, entries: search.entryStatus(at: now),
       nextAttempt: loop.timers[.wait].map { max(now.duration(to: $0), .zero) }, liveMembers: members.count,
-      seedCounts: search.lastReport?.seeds ?? SeedCounts(), hint: search.lastReport.flatMap(AttemptLine.hint),
+      seedCounts: search.lastReport?.seeds ?? SeedCounts(), hint: search.lastReport?.hint,
       attempts: history.attempts(at: now), counters: counters, faults: faults, awaitsCluster: search.awaitsCluster,
       portHint: search.lastReport?.assumedPort?.hint)
   }

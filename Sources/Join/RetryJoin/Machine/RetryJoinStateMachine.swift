@@ -66,7 +66,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
 
     case .seedOutcome(let outcome, let verdict):
       actions += search.finishDial(outcome, verdict, for: goal, at: now, using: &random)
-      if case .joined = outcome.result { join(at: now) }
+      if case .joined = outcome.dialResult { join(at: now) }
       actions += search.dialQueuedSeeds(using: &random)
       endSearchIfDone(at: now)
     case .manualOutcome(let outcome, let verdict): actions += search.adopt(outcome, verdict, for: goal, at: now)
@@ -96,7 +96,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .rejoinCheck: beginRejoinCheck(at: now)
     case .isolation: loseAllMembers(at: now)
     case .memberProbe: actions += members.probeAgain(at: now)
-    case .gather, .localPoll, .probe, .patience, .redial, .save, .lookupRetry:
+    case .gather, .localPoll, .probe, .patience, .redial, .save, .lookupRetry, .entrySchedule, .slowLookups:
       actions += search.fire(timer, for: goal, at: now, using: &random)
     }
   }
@@ -121,7 +121,9 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   private mutating func take(_ steps: [RetryLoop<Instant>.Step], at now: Instant) {
     for step in steps {
       switch step {
-      case .search: actions += search.beginAttempt(at: now)
+      case .search:
+        actions += search.beginAttempt(
+          entryBackoff: loop.entryBackoff, limit: loop.attemptLimit, random: random, at: now)
       case .searchSavedPeers: actions += search.beginWithoutLookups(at: now)
       case .addSavedPeers: actions += search.readSavedPeers(for: goal)
       case .probeSeeds: search.beginProbes(at: now, using: &random)
@@ -130,7 +132,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
         search.restart(at: now)
         joined?.restartChecks(every: loop.rejoinInterval, at: now, using: &random)
       case .report(let conclusion, let nextAttempt): report(conclusion, nextAttempt: nextAttempt, at: now)
-      case .warn(let text): actions.append(.warn(text))
+      case .warn(let warning): actions.append(.warn(warning))
       case .giveUp(let failures, let elapsed):
         let isOneShot = loop.configuration.isOneShot
         actions.append(search.giveUp(failures: failures, elapsed: elapsed, isOneShot: isOneShot, at: now))
@@ -164,9 +166,9 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   private mutating func report(_ conclusion: AttemptReport.Conclusion, nextAttempt: Duration?, at now: Instant) {
     var report = AttemptReport(
       number: loop.attempt, conclusion: conclusion, liveMembers: members.count, nextAttempt: nextAttempt)
-    let warnings = search.complete(&report, for: goal, at: now)
+    search.complete(&report, at: now)
     history.append(report, at: now)
-    actions += [.report(report)] + warnings
+    actions.append(.report(report))
   }
 
   /// Replaces the entries and the configuration. The node stays in its cluster, and throttled entries stay paused.
@@ -188,7 +190,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// A joined node repeats the early rejoin checks. Its membership layer may have restarted, and may now know only a
   /// part of the cluster.
   private mutating func recover(at now: Instant) {
-    if goal != .nothing { search.outdate() }
+    if goal != .nothing { search.outdate(for: goal, at: now) }
     take(loop.recover(hold: search.remainingHold(at: now), at: now), at: now)
     joined?.restartChecks(every: loop.rejoinInterval, hasNewEntries: true, at: now, using: &random)
   }

@@ -14,6 +14,9 @@ import JoinPrimitives
 /// minute are shorter (see `Backoff`). Slow lookups and dials continue meanwhile, and may still join the node. After
 /// `retry-max` failures, or at `retry-deadline`, the loop gives up, and does what `retry-exhausted` says.
 ///
+/// A slow entry makes its attempt long, but does not delay the other entries: they are retried meanwhile, with
+/// `entryBackoff` (see `EntrySchedules`).
+///
 /// An entry is *held* (paused) while more lookups would do harm, for example after throttling. If all entries are held,
 /// no attempt begins. In that case, the `hold` parameter of the methods below is the time until the earliest hold ends.
 /// Otherwise, `hold` is nil.
@@ -56,7 +59,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     /// far, because its loop was exhausted.
     case beginRejoinChecks
     case report(AttemptReport.Conclusion, nextAttempt: Duration?)
-    case warn(String)
+    case warn(LoopWarning)
     /// Report that a limit is reached. With `retry-exhausted: exit`, this ends the agent.
     case giveUp(failures: Int, elapsed: Duration)
   }
@@ -116,6 +119,12 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// The interval at which a joined node looks up its entries to find further members; zero if it never does.
   var rejoinInterval: Duration { hasEntries && mayTryAgain ? configuration.rejoinInterval : .zero }
 
+  /// The time limit of an attempt. It is at least one second, so that seeds have time to answer.
+  var attemptLimit: Duration { max(configuration.interval, .seconds(1)) }
+
+  /// The waits of an entry that the current attempt would keep waiting; nil in the last attempt, which has no retries.
+  var entryBackoff: Backoff? { isLastAttempt ? nil : backoff }
+
   /// Whether the node may look up its entries again. False if the node joined after the loop was exhausted, and for the
   /// option `join`, which allows only one attempt.
   private var mayTryAgain: Bool { phase != .joined(isPassive: true) && !configuration.isOneShot }
@@ -134,12 +143,10 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   mutating func beginAttempt(hold: Duration?, at now: Instant) -> [Step] {
     if let hold {
       phase = .waiting(until: now.advanced(by: hold))
-      return [.warn("all lookups paused next_attempt=\(AttemptLine.format(hold))"), .searchSavedPeers]
+      return [.warn(.allLookupsPaused(for: hold)), .searchSavedPeers]
     }
     attempt += 1
-    // The interval is also the time limit of an attempt. The limit is at least one second, so that seeds have time to
-    // answer.
-    phase = .attempting(until: now.advanced(by: max(configuration.interval, .seconds(1))), isLastChance: false)
+    phase = .attempting(until: now.advanced(by: attemptLimit), isLastChance: false)
     return [.search]
   }
 
@@ -174,7 +181,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   private mutating func beginWait(after progress: Progress, at now: Instant, using random: inout SeededGenerator)
     -> [Step]
   {
-    var wait = limits == .exceeded ? slowWait(using: &random) : backoff.next(using: &random)
+    var wait = backoff.next(using: &random)
     if progress.isOutdated { wait = min(wait, .seconds(1)) }
     if let hold = progress.hold { wait = max(wait, hold) }
     phase = .waiting(until: now.advanced(by: wait))
@@ -232,7 +239,8 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Applies the policy `retry-exhausted`. With `continue`, attempts go on at ten times the interval. With `standalone`
   /// or `exit`, there are no further attempts.
   private mutating func giveUp(at now: Instant, using random: inout SeededGenerator) -> [Step] {
-    let wait = configuration.onExhausted == .continue ? slowWait(using: &random) : nil
+    backoff = Backoff(interval: configuration.interval * 10, isRamping: false)
+    let wait = configuration.onExhausted == .continue ? backoff.next(using: &random) : nil
     var steps: [Step] = []
     if case .attempting = phase { steps.append(.report(.failed, nextAttempt: wait)) }
     steps.append(.giveUp(failures: failures, elapsed: startedAt.duration(to: now)))
@@ -246,10 +254,6 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return steps + [.probeSeeds]
   }
 
-  private func slowWait(using random: inout SeededGenerator) -> Duration {
-    Backoff.spread(configuration.interval * 10, using: &random)
-  }
-
   // MARK: - Members
 
   /// Records that this node is now in a cluster. Either it has joined a seed, or another member has joined this node.
@@ -259,7 +263,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     isAlone = false
     limits = .lifted
     deadline = nil
-    backoff.reset()
+    backoff = Backoff(configuration)
   }
 
   /// Handles the loss of all other members by starting attempts again, at once and without limits. Starts no attempt if
@@ -270,8 +274,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
       phase = hasEntries ? .exhausted(hasGivenUp: false) : .idle
       return []
     }
-    let warning = hold == nil ? "all other members lost | joining again" : "all other members lost"
-    return [.warn(warning)] + beginAttempt(hold: hold, at: now)
+    return [.warn(.allMembersLost)] + beginAttempt(hold: hold, at: now)
   }
 
   // MARK: - What an operator does

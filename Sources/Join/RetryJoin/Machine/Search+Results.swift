@@ -47,8 +47,8 @@ extension Search {
   func findsNoOtherNode(isOnlyAttempt: Bool) -> Bool {
     if entries.all.allSatisfy(\.findsNoMachine) { return false }
     let counts = seeds.countsOfEntries
-    guard counts.possibleMembers == 0, !seeds.awaitsCluster else { return false }
-    let acceptsMissingNames = counts.thisNode > 0 && !isOnlyAttempt && !seeds.hasOtherCluster
+    guard counts.allSatisfy({ $0.possibleMembers == 0 }), !seeds.awaitsCluster else { return false }
+    let acceptsMissingNames = counts.contains { $0.thisNode > 0 } && !isOnlyAttempt && !seeds.hasOtherCluster
     return entries.all.allSatisfy { $0.hasAnswered || acceptsMissingNames && $0.isMissingName }
   }
 

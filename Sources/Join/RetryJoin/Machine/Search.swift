@@ -15,6 +15,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   /// Whether the driver can detect that a different node now has the address of a former member.
   private let checksSeeds: Bool
   private(set) var entries: Entries<Instant>
+  private var schedules: EntrySchedules<Instant> = .init()
   private(set) var seeds: Seeds<Instant>
   private(set) var memory: LoopMemory<Instant>
   private(set) var survey: SeedSurvey = .init()
@@ -24,6 +25,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   /// Whether the results of this search may be out of date. True if the driver has recovered since the search began, or
   /// if the program next to a sidecar has restarted.
   private(set) var isOutdated: Bool = false
+  /// When the entries that have not answered yet are logged as slow.
+  private var slowAt: Instant?
   private(set) var lastReport: AttemptReport?
   private(set) var counters: RetryJoinCounters = .init()
 
@@ -36,7 +39,10 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   }
 
   func timers(for goal: SearchGoal) -> Timers<Instant> {
-    seeds.timers + [.save: memory.nextSave, .lookupRetry: goal.isJoined ? entries.nextRetry : nil]
+    let retry = goal.isJoined ? entries.nextRetry : nil
+    let slow = entries.running.isEmpty ? nil : slowAt
+    return seeds.timers
+      + [.save: memory.nextSave, .lookupRetry: retry, .entrySchedule: schedules.nextCheck, .slowLookups: slow]
   }
 
   mutating func fire(
@@ -46,6 +52,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     case .save: [memory.save(at: now)]
     case .lookupRetry:
       entries.takeDueRetries(at: now).flatMap { startLookup(of: $0, isRetry: true, for: goal, at: now) }
+    case .entrySchedule: retryDueEntries(for: goal, at: now)
+    case .slowLookups: slowAt.take() == nil ? [] : [.reportSlowLookups(entryStatus(at: now))]
     default: seeds.fire(timer, for: goal, at: now, using: &random)
     }
   }
@@ -54,23 +62,28 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   /// that two clusters have merged.
   mutating func settle(for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
     let dials = seeds.settle(for: goal, expectsSeeds: expectsSeeds, at: now)
-    return dials + (memory.takeMergeWarning().map { [.warn($0)] } ?? [])
+    return dials + (memory.takeMergedNodes().map { [.warn(.clustersMerged(with: $0))] } ?? [])
   }
 
   // MARK: - Beginning and end
 
-  /// Begins an attempt, and looks up the entries. Skips each entry that is paused by a `Hold` or is still being looked
-  /// up.
-  mutating func beginAttempt(at now: Instant) -> [RetryJoinAction] {
+  /// Begins an attempt, and looks up the entries. Skips each entry that is paused by a `Hold`, is still being looked
+  /// up, or has its own schedule.
+  mutating func beginAttempt(entryBackoff: Backoff?, limit: Duration, random: SeededGenerator, at now: Instant)
+    -> [RetryJoinAction]
+  {
     memory.refresh(at: now)
     restart(at: now)
-    seeds.beginAttempt(keepingSeedsOf: entries.running, at: now)
+    slowAt = lastReport == nil ? now.advanced(by: .seconds(5)) : nil
+    schedules.beginAttempt(backoff: entries.all.count > 1 ? entryBackoff : nil, limit: limit, random: random)
+    seeds.beginAttempt(running: entries.running, skipping: schedules.indices, probes: schedules.isEnabled, at: now)
     return [.askLocal] + startLookups(for: .attempt, at: now)
   }
 
   mutating func beginWithoutLookups(at now: Instant) -> [RetryJoinAction] {
     memory.refresh(at: now)
     restart(at: now)
+    schedules.reset()
     seeds.beginWithoutLookups()
     return [.askLocal] + readSavedPeers(for: .betweenAttempts)
   }
@@ -89,8 +102,9 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     isOutdated = false
   }
 
-  mutating func outdate() {
+  mutating func outdate(for goal: SearchGoal, at now: Instant) {
     isOutdated = true
+    if goal == .attempt { schedules.makeAllDue(at: now) } else { schedules.reset() }
     seeds.forgetRecentResults()
   }
 
@@ -99,30 +113,29 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     // If no dial failed with an error, the driver recovered in time for all dials, so the results are still valid. An
     // outdated search would make the program repeat its first attempt, and join nodes that appeared after its start.
     if goal == .attempt, isOutdated, seeds.counts.failed.isEmpty { isOutdated = false }
+    schedules.reset()
     seeds.recordJoin()
   }
 
-  /// Adds the results of the entries and seeds to a report, and removes the finished seeds. Returns warnings about
-  /// cloud queries that find no machine.
-  mutating func complete(_ report: inout AttemptReport, for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
-    if report.conclusion != .finishedLate { report.entries = entries.all.map { $0.reported(at: now) } }
-    seeds.complete(&report, of: entries.all.map(\.entry))
+  /// Adds the results of the entries and seeds to a report.
+  mutating func complete(_ report: inout AttemptReport, at now: Instant) {
+    if report.conclusion != .finishedLate {
+      report.entries = entryStatus(at: now)
+      schedules.endAttempt(at: now)
+    }
+    // Entries with their own schedule need their results for the next attempt, which does not look them up.
+    seeds.complete(&report, of: entries.all.map(\.entry), keepsResults: !schedules.isEmpty)
     lastReport = report
     counters.count(report.conclusion)
-    // Warn about cloud queries that find no machine if another entry works. The working entry would otherwise hide the
-    // mistake.
-    let hasWorkingEntry = goal.isJoined || report.conclusion == .alone && report.seeds.thisNode > 0
-    return hasWorkingEntry ? entries.warnOfEmptyQueries() : []
   }
 
   mutating func giveUp(failures: Int, elapsed: Duration, isOneShot: Bool, at now: Instant) -> RetryJoinAction {
     counters.exhaustions += 1
-    let reasons = entries.all.map { RetryJoinExhausted.Reason($0.reported(at: now)) }
-    let results = lastReport.map { AttemptLine.describe($0.seeds) } ?? ""
+    schedules.reset()
     return .giveUp(
       RetryJoinExhausted(
-        attempts: failures, elapsed: elapsed, reasons: reasons, seeds: results, isOneShot: isOneShot,
-        seedRemedies: lastReport.map(AttemptLine.seedRemedies) ?? []))
+        attempts: failures, elapsed: elapsed, entries: entryStatus(at: now), seeds: lastReport?.seeds ?? SeedCounts(),
+        isOneShot: isOneShot))
   }
 
   /// Replaces the entries. The caller must have canceled all lookups and dials.
@@ -133,6 +146,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     using random: inout SeededGenerator
   ) -> Bool {
     let change = entries.reload(new, among: liveMembers, at: now, using: &random)
+    schedules.reset()
     machineLists.reload(change.newIndices)
     seeds.reload(for: goal, at: now) { origin in
       switch origin {
@@ -153,10 +167,26 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   // MARK: - Lookups
 
   private mutating func startLookups(for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
-    // Reset the survey only if no lookup is running, because a running lookup does not deliver its earlier pages again.
-    if entries.running.isEmpty { survey.beginLookups() }
+    let skipped = schedules.indices
+    // Reset the survey only if all entries start together, because the others do not deliver their earlier pages again.
+    if entries.running.isEmpty, skipped.isEmpty { survey.beginLookups() }
     entries.cancelRetries()
-    return entries.all.indices.flatMap { startLookup(of: $0, for: goal, at: now) }
+    return entries.all.indices.filter { !skipped.contains($0) }.flatMap { startLookup(of: $0, for: goal, at: now) }
+  }
+
+  /// Looks up the entries whose own schedule is due, after logging what their seeds have answered.
+  private mutating func retryDueEntries(for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
+    let due = schedules.takeDue(at: now)
+    if due.isEmpty { return [] }
+    let report = RetryJoinAction.reportSeeds(seeds.counts, seeds.assumedPort(among: entries.all.map(\.entry)))
+    seeds.restart(Set(due))
+    return [report] + due.flatMap { startLookup(of: $0, for: goal, at: now) }
+  }
+
+  /// Starts the wait of an entry, if it may have its own schedule. Call this after its lookup and after each dial.
+  private mutating func advanceSchedule(of index: Int, for goal: SearchGoal, at now: Instant) {
+    guard schedules.isEnabled, !isLookingUp(index) else { return }
+    schedules.advance(index, isDone: !seeds.hasUnfinishedSeeds(of: index), duringAttempt: goal == .attempt, at: now)
   }
 
   private mutating func startLookup(of index: Int, isRetry: Bool = false, for goal: SearchGoal, at now: Instant)
@@ -165,7 +195,9 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     seeds.forgetPeer(of: index)
     switch entries.startLookup(of: index, isRetry: isRetry, at: now) {
     case .stillRunning: return []
-    case .held: return readSavedPeers(for: goal)
+    case .held:
+      advanceSchedule(of: index, for: goal, at: now)
+      return readSavedPeers(for: goal)
     case .started:
       seeds.beginLookup(of: index)
       return [.startLookup(index)]
@@ -194,18 +226,17 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   ) -> [RetryJoinAction] {
     let wasRetry = entries.all[index].isRetry
     counters.count(report)
-    var actions = entries.warn(of: report.warnings, from: index)
-    if report.error != nil { actions += readSavedPeers(for: goal) }
+    var actions = report.error == nil ? [] : readSavedPeers(for: goal)
     actions += entries.finishLookup(of: index, with: report, at: now, using: &random)
     machineLists.finishLookup(of: index, with: report, servers: census.servers + memory.clusters.servers.times.keys)
     if report.error == nil, !report.hasSkippedPages { seeds.completeLookup(of: index) }
     if entries.running.isEmpty, !wasRetry {
       survey.keep(afterFailure: !entries.haveAllAnswered, where: seeds.isInSearch)
     }
-    if goal.isJoined { actions += entries.warnOfEmptyQueries() }
     // This lookup dropped seeds at a time when no seeds were wanted. The current attempt needs them, so repeat the
     // lookup.
     if goal == .attempt, entries.all[index].hasDroppedSeeds { actions += startLookup(of: index, for: goal, at: now) }
+    advanceSchedule(of: index, for: goal, at: now)
     return actions
   }
 
@@ -254,7 +285,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     _ outcome: SeedOutcome, _ verdict: JoinVerdict?, for goal: SearchGoal, at now: Instant,
     using random: inout SeededGenerator
   ) -> [RetryJoinAction] {
-    let exchange = ExchangeResult(outcome.result, verdict)
+    let exchange = ExchangeResult(outcome.dialResult, verdict)
     // The verdict may be the first sign that the program has restarted. A rejoin check is then out of date, because it
     // has skipped the seeds that were members before the restart.
     if goal.isJoined, let run = verdict?.run, run > memory.run.number { isOutdated = true }
@@ -263,26 +294,29 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     }
     if seeds.putBack(outcome, verdict, for: goal, at: now) { return [] }
 
-    if outcome.result.isJoined || !seeds.isRedial(of: outcome.seed) { counters.count(outcome.result) }
+    if outcome.dialResult.isJoined || !seeds.isRedial(of: outcome.seed) { counters.count(outcome.dialResult) }
     if verdict != nil { memory.refresh(after: exchange, at: now) }
     if case .rejoinCheck(let lifetime?) = goal {
       seeds.keepResult(outcome, verdict, until: startedAt.advanced(by: lifetime))
     }
-    return Self.warnOfFollowing(exchange) + seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
+    let origins = seeds.waitingOrigins(of: outcome.seed)
+    let actions = seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
+    for case .entry(let index) in origins { advanceSchedule(of: index, for: goal, at: now) }
+    return Self.warnOfFollowing(exchange) + actions
   }
 
   /// Records the outcome of a dial that a manual join has made. If the seed is blocked, the loop dials it again later.
   mutating func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict, for goal: SearchGoal, at now: Instant)
     -> [RetryJoinAction]
   {
-    let exchange = ExchangeResult(outcome.result, verdict)
+    let exchange = ExchangeResult(outcome.dialResult, verdict)
     memory.refresh(after: exchange, at: now)
     return Self.warnOfFollowing(exchange) + seeds.adopt(outcome, verdict, for: goal, at: now)
   }
 
   private static func warnOfFollowing(_ exchange: ExchangeResult) -> [RetryJoinAction] {
     guard exchange.result.isJoined, let names = exchange.verdict?.abandonedMembers, !names.isEmpty else { return [] }
-    return [.warn("new servers followed | these failed members are now marked as left: \(names.abridged)")]
+    return [.warn(.followedNewServers(leaving: names))]
   }
 
   /// Records the result of a probe. Returns true if the seed is queued to be dialed again.

@@ -6,6 +6,10 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case attemptEnd
   /// The next attempt begins.
   case wait
+  /// Entries that do not wait for the next attempt may be due.
+  case entrySchedule
+  /// The entries that have not answered in the first attempt are logged.
+  case slowLookups
   /// A join is reported, even if further seeds are still being dialed.
   case joinReport
   /// The action `askLocal` is repeated, because some seeds have no port and the join port is still unknown.

@@ -1,8 +1,12 @@
+import JoinMembership
 package import Logging
 
 /// The details of an attempt, as a single metadata value of a log event. The text log shows `description`, and the JSON
 /// log shows `fields`.
 package struct AttemptDetails: CustomStringConvertible, Sendable {
+  /// The maximum number of items that are shown from a list.
+  static let listLimit: Int = 8
+
   let report: AttemptReport
   /// The number of preceding attempts that had the same results. If it is set, the details omit the results and the
   /// hint.
@@ -10,12 +14,23 @@ package struct AttemptDetails: CustomStringConvertible, Sendable {
   /// Whether the node has joined only after the attempt had ended, for example because a seed came up in the wait.
   var followsAttempt: Bool = false
 
-  /// The details as text: the `key=value` pairs, followed by the results and the hint.
+  /// The `key=value` pairs of the text log, such as `attempt=3 next_attempt=30s`. The causes have lines of their own.
   package var description: String {
-    let results = repeats == nil ? AttemptLine.parts(report) : []
-    let facts: String = AttemptLine.facts(report, repeats: repeats, followsAttempt: followsAttempt)
-    // `facts` is empty only for a rejoin check that has joined no member.
-    return ([facts.isEmpty ? "without finding a new member" : facts] + results).joined(separator: " | ")
+    let peers: String? = report.peers.isEmpty ? nil : report.peers.field
+    let attempt: String? = report.number > 0 ? "\(report.number)" : nil
+    var facts: [(key: String, value: String?)] = [(followsAttempt ? "after_attempt" : "attempt", attempt)]
+    switch report.conclusion {
+    case .rejoinChecked: facts = [("joined", peers ?? "none")]
+    case .joined(let elapsed):
+      let members: String? = peers == nil ? "\(report.liveMembers)" : nil
+      facts += [("elapsed", elapsed.text), ("live_members", members), ("peers", peers)]
+    case .alone, .failed, .finishedLate:
+      facts += [
+        ("late", report.conclusion == .finishedLate ? "true" : nil), ("repeats", repeats.map(String.init)),
+        ("next_attempt", report.nextAttempt?.text ?? "none"),
+      ]
+    }
+    return facts.compactMap { fact in fact.value.map { "\(fact.key)=\($0)" } }.joined(separator: " ")
   }
 
   /// The details as structured fields for the JSON log.
@@ -32,18 +47,15 @@ package struct AttemptDetails: CustomStringConvertible, Sendable {
     }
     if !report.peers.isEmpty {
       fields["peers"] = .array(
-        report.peers.prefix(AttemptLine.longestList).map { ["name": "\($0.name ?? "")", "address": "\($0.endpoint)"] })
+        report.peers.prefix(Self.listLimit).map { ["name": "\($0.name ?? "")", "address": "\($0.endpoint)"] })
     }
-    let entries = AttemptLine.shownEntries(in: report.entries)
+    // The results of the seeds already cover an entry that is an IP address.
+    let entries = report.entries.filter { $0.source.kind.address == nil || $0.failure != nil }
     fields["entries"] = .array(
-      entries.prefix(AttemptLine.longestList).map {
-        ["entry": "\($0.entry.label)", "result": "\(AttemptLine.describe($0.result))"]
-      })
-    if entries.count > AttemptLine.longestList {
-      fields["more_entries"] = .stringConvertible(entries.count - AttemptLine.longestList)
-    }
+      entries.prefix(Self.listLimit).map { ["entry": "\($0.entry)", "result": "\($0.lookupResult)"] })
+    if entries.count > Self.listLimit { fields["more_entries"] = .stringConvertible(entries.count - Self.listLimit) }
     fields["outcomes"] = .array(report.seeds.outcomes)
-    fields["hint"] = AttemptLine.hint(report).map { "\($0)" }
+    fields["hint"] = report.hint.map { "\($0)" }
     return fields
   }
 }
@@ -72,8 +84,7 @@ extension SeedCounts {
 
   /// The number of seeds with each result, by the names that the JSON log uses.
   package var counts: [String: Int] {
-    let failures = failed.values.reduce(0) { $0 + $1.count }
-    let all = counted + unreachable.map { ($0.0, $0.1.count) } + [("failed", failures)]
+    let all = counted + unreachable.map { ($0.0, $0.1.count) } + [("failed", failedCount)]
     return Dictionary(uniqueKeysWithValues: all.filter { $0.1 > 0 })
   }
 
@@ -85,7 +96,7 @@ extension SeedCounts {
     }
     let groups =
       unreachable.map { ($0.0, $0.1, String?.none) }
-      + failed.sorted { $0.key < $1.key }.prefix(AttemptLine.longestList).map { ("failed", $0.value, $0.key) }
+      + rankedFaults.prefix(AttemptDetails.listLimit).map { ("failed", $0.seeds, "\($0.fault.explanation)") }
     for (word, group, reason) in groups where group.count > 0 {
       var object: Logger.Metadata = [
         "outcome": "\(word)", "count": .stringConvertible(group.count),

@@ -14,10 +14,10 @@ struct AttemptHistory<Instant: InstantProtocol>: Sendable where Instant.Duration
     unnumbered.number = 0
     let hasNumber = report.conclusion != .rejoinChecked && report.number > 0
     // Other programs may match on the event name, so it stays `rejoin check` even though the log uses different words.
-    let event: String = report.conclusion == .rejoinChecked ? "rejoin check" : AttemptLine.event(report)
+    let event: String = report.conclusion == .rejoinChecked ? "rejoin check" : report.event
     let details: String = AttemptDetails(report: unnumbered).description
     if items.count == Self.limit { items.removeFirst() }
-    items.append((now, hasNumber ? report.number : nil, event, details, AttemptSentence.text(report)))
+    items.append((now, hasNumber ? report.number : nil, event, details, report.sentence))
   }
 
   /// Returns the attempts of the last hour, the newest first.

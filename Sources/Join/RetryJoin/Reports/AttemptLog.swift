@@ -6,6 +6,8 @@ import Logging
 /// Logs the results of attempts, and other events of the retry loop.
 struct AttemptLog {
   private let logger: Logger
+  /// Logs the causes, which the lines of the attempts leave out.
+  var failures: FailureLog
   private var repeats = RepeatFilter()
   private var lateRepeats = RepeatFilter()
   /// The number of the last attempt, if it has ended without a join.
@@ -13,6 +15,7 @@ struct AttemptLog {
 
   init(logger: Logger) {
     self.logger = logger
+    failures = FailureLog(logger: logger)
   }
 
   /// Records that an attempt is running. After a reload, it may have the number of one that has ended.
@@ -28,45 +31,58 @@ struct AttemptLog {
     } else if report.conclusion != .rejoinChecked {
       endedAttempt = report.number
     }
-    if report.conclusion == .rejoinChecked {
-      return write(report.peers.isEmpty ? .debug : .info, report)
+    failures.write(report)
+    var details = AttemptDetails(report: report, followsAttempt: followsAttempt)
+    switch verdict(for: report) {
+    case .full: break
+    case .repeated(let count): details.repeats = count
+    case .silent: return logger.debug("nothing new", metadata: ["details": .stringConvertible(details)])
     }
-    // A `finishedLate` report can come between two identical reports. It has its own filter, so that those two reports
-    // still count as repeats.
-    let verdict = report.conclusion == .finishedLate ? lateRepeats.verdict(for: report) : repeats.verdict(for: report)
-    switch verdict {
-    case .full:
-      // Log a warning if a seed has rejected this node, because that rarely changes unless an operator acts.
-      let isUnjoined = [.failed, .finishedLate].contains(report.conclusion)
-      write(isUnjoined && !report.seeds.failed.isEmpty ? .warning : .info, report, followsAttempt: followsAttempt)
-    case .repeated(let count):
-      write(.info, report, repeats: count)
-    case .silent: write(.debug, report)
+    var fields: Logger.Metadata = ["details": .stringConvertible(details)]
+    if report.conclusion == .alone, details.repeats == nil {
+      fields["cause"] = report.findsNothing ? "the entries find no node" : "the entries find only this node"
+      fields["hint"] = report.hint.map { "\($0)" }
     }
+    logger.info("\(report.event)", metadata: fields)
   }
 
-  private func write(_ level: Logger.Level, _ report: AttemptReport, repeats: Int? = nil, followsAttempt: Bool = false)
-  {
-    let details = AttemptDetails(report: report, repeats: repeats, followsAttempt: followsAttempt)
-    logger.log(level: level, "\(AttemptLine.event(report))", metadata: ["details": .stringConvertible(details)])
+  private mutating func verdict(for report: AttemptReport) -> RepeatFilter.Verdict {
+    switch report.conclusion {
+    case .rejoinChecked: report.peers.isEmpty ? .silent : .full
+    // Such a report can come between two identical reports. It has its own filter, so that those still count as repeats.
+    case .finishedLate: lateRepeats.verdict(for: report)
+    case .joined, .alone, .failed: repeats.verdict(for: report)
+    }
   }
 
   func write(awaited peer: AttemptReport.Peer) {
-    logger.info("awaited seed joined", metadata: ["peers": "\(peer.name.map { "\($0)@" } ?? "")\(peer.endpoint)"])
+    logger.info("awaited seed joined", metadata: ["peers": "\([peer].field)"])
   }
 
-  func warn(_ text: String) {
-    logger.warning("\(text)")
+  mutating func write(_ warning: LoopWarning) {
+    switch warning {
+    case .allMembersLost: logger.warning("all other members lost")
+    case .allLookupsPaused(let wait): logger.warning("all lookups paused", metadata: ["next_attempt": "\(wait.text)"])
+    case .lookupsPaused(let entry, let wait):
+      let explanation = Explanation("more refused passwords could lock the account")
+      logger.warning("lookups paused", explanation, ["entry": "\(entry.label)", "next_lookup": "\(wait.text)"])
+    case .blockedSeed(let seed, let fault): failures.write("waiting for a seed", fault, of: seed)
+    case .awaitedSeedFailed(let seed, let fault): failures.write("awaited seed failed", fault, of: seed)
+    case .otherCluster(let seed, let fault): failures.write("other cluster found", fault, of: seed)
+    case .followedNewServers(let names):
+      logger.warning("new servers followed", metadata: ["marked_as_left": "\(names.abridged)"])
+    case .clustersMerged(let nodes):
+      let cause = "the cluster of \(ClusterView.describe(nodes)) is now part of this one"
+      logger.warning("clusters merged", Explanation(cause, remedy: "to keep them apart, correct the entries of both"))
+    }
   }
 
   func write(_ error: RetryJoinExhausted, policy: RetryJoinConfiguration.ExhaustedPolicy) {
-    switch policy {
-    case .exit: break  // The agent logs the error.
-    case .continue: logger.warning("\(error) | continuing at ten times the interval")
-    case .standalone:
-      let command = error.isOneShot ? "" : " or '\(ProgramName.current) join'"
-      logger.warning("\(error) | running standalone until a reload\(command)")
-    }
+    // With the policy `exit`, the agent logs the error.
+    if policy == .exit { return }
+    let command = SuggestedCommand.text(error.isOneShot ? "join ADDRESS" : "reload")
+    let next = policy == .continue ? "attempts go on at ten times the interval" : "to try again, run \(command)"
+    logger.warning("gave up", Explanation(error.limit, remedy: next))
   }
 
   /// Logs an event at debug level. `entry` returns the text of the entry at a given index.
@@ -74,12 +90,12 @@ struct AttemptLog {
     guard logger.logLevel <= .debug else { return }
     switch event {
     case .page(let index, let seeds):
-      let shown = seeds.prefix(AttemptLine.longestList).map { "\($0.endpoint)" }.joined(separator: ",")
+      let shown = seeds.prefix(AttemptDetails.listLimit).map { "\($0.endpoint)" }.joined(separator: ",")
       logger.debug(
         "seeds found", metadata: ["entry": "\(entry(index))", "count": "\(seeds.count)", "seeds": "\(shown)"])
     case .seedOutcome(let outcome, let verdict):
       var fields: Logger.Metadata = [
-        "seed": "\(outcome.seed.endpoint)", "result": "\(AttemptLine.describe(outcome.result))",
+        "seed": "\(outcome.seed.endpoint)", "result": "\(outcome.dialResult.text)",
       ]
       fields["rule"] = verdict?.rule.map { "\($0.rawValue)" }
       logger.debug("seed dialed", metadata: fields)

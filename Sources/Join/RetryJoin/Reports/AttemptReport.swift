@@ -1,7 +1,8 @@
-package import JoinDiscovery
+import JoinDiscovery
+import JoinMembership
 package import JoinPrimitives
 
-/// The result of an attempt or a rejoin check. `AttemptLine` formats it for the log.
+/// The result of an attempt or a rejoin check.
 package struct AttemptReport: Sendable, Equatable {
   /// How an attempt or a rejoin check ended.
   enum Conclusion: Sendable, Equatable {
@@ -17,31 +18,6 @@ package struct AttemptReport: Sendable, Equatable {
     case finishedLate
   }
 
-  /// The result of an entry.
-  package enum EntryResult: Sendable, Equatable {
-    /// The lookup has ended, perhaps with an error.
-    case answered(EntryReport)
-    /// The lookups of the entry are paused for the given time, because of its last error. The error is nil after a
-    /// reload.
-    case held(for: Duration, because: DiscoveryError?)
-    /// The lookup is still running, and has found `found` seeds so far.
-    case running(found: Int)
-  }
-
-  /// An entry with its result.
-  package struct Entry: Sendable, Equatable {
-    /// The entry.
-    package let entry: LoopEntry
-    /// The result.
-    package let result: EntryResult
-
-    /// Creates an entry.
-    init(_ entry: LoopEntry, _ result: EntryResult) {
-      self.entry = entry
-      self.result = result
-    }
-  }
-
   /// A member that was joined through a seed.
   package struct Peer: Sendable, Equatable {
     /// The member's name; nil if the driver does not know it.
@@ -55,7 +31,7 @@ package struct AttemptReport: Sendable, Equatable {
   /// How the attempt ended.
   var conclusion: Conclusion
   /// The entries, in the order of the list; empty for `finishedLate`.
-  package var entries: [Entry] = []
+  package var entries: [RetryJoinStatus.Entry] = []
   /// The members that were joined through seeds.
   var peers: [Peer] = []
   /// The number of other live members.
@@ -70,24 +46,54 @@ package struct AttemptReport: Sendable, Equatable {
   var nextAttempt: Duration?
 
   /// Whether all lookups have succeeded without finding any address, not even the address of this node.
-  var findsNothing: Bool {
-    !entries.isEmpty
-      && entries.allSatisfy { entry in
-        if case .answered(let lookup) = entry.result { lookup.error == nil && lookup.found == 0 } else { false }
-      }
-  }
+  var findsNothing: Bool { !entries.isEmpty && entries.allSatisfy { $0.failure == nil && $0.found == 0 } }
 
-  /// The defaults that have decided the results of the lookups.
-  var defaults: [UsedDefault] {
-    entries.flatMap { entry -> [UsedDefault] in
-      if case .answered(let lookup) = entry.result { lookup.defaults } else { [] }
+  /// The name of the event in the log.
+  var event: String {
+    switch conclusion {
+    case .joined: "joined"
+    case .alone: "alone"
+    case .failed, .finishedLate: "join failed"
+    case .rejoinChecked: "entries checked"
     }
   }
 
-  /// Whether every lookup has ended with an explanation of why it found nothing.
-  var explainsEmptyResults: Bool {
-    entries.allSatisfy { entry in
-      if case .answered(let lookup) = entry.result { lookup.explanation != nil } else { false }
+  /// The result in a sentence for the status page, which shows the causes and remedies elsewhere.
+  var sentence: String {
+    switch conclusion {
+    case .joined: peers.isEmpty ? "Another member joined this node." : "Joined \(peers.text)."
+    case .alone: findsNothing ? "Found no node, not even this one." : "Found only this node."
+    case .failed, .finishedLate: "Could not join\(findsNothing ? ": the entries found no node" : failures)."
+    case .rejoinChecked: "Checked the entries, and joined \(peers.isEmpty ? "no new member" : peers.text)\(failures)."
+    }
+  }
+
+  /// The end of `sentence`: how many lookups have failed, and what the seeds have answered if any has failed.
+  private var failures: String {
+    func lookups(_ count: Int, _ words: String) -> String? {
+      count == 0 ? nil : "\(count) \(count == 1 ? "lookup" : "lookups") \(words)"
+    }
+    let clauses = [
+      lookups(entries.count { $0.failure != nil || $0.heldFor != nil }, "failed"),
+      lookups(entries.count { $0.isRunning && $0.failure == nil }, "had not ended"),
+      seeds.failures.isEmpty && seeds.unfinished == 0 ? nil : "of the seeds, \(seeds.text(withCauses: false))",
+    ].compactMap(\.self)
+    return clauses.isEmpty ? "" : ": \(clauses.joined(separator: "; "))"
+  }
+
+  /// The next step for the operator; nil if none is needed, or if the results of the lookups have their own remedies.
+  var hint: String? {
+    switch conclusion {
+    case .joined, .rejoinChecked: return nil
+    case .alone:
+      if findsNothing { return nil }
+      let alternatives = entries.flatMap { $0.answer?.alternatives ?? [] }
+      return assumedPort?.hint ?? alternatives.advice(for: .noOtherNode, after: Finding.firstNodeHint)
+    case .failed, .finishedLate:
+      // If a seed has rejected this node, the other seeds are probably just down.
+      let faults = seeds.failures.map(\.fault)
+      let hint = (faults.first { !$0.isDown } ?? faults.first)?.hint(with: assumedPort)
+      return hint == "" ? nil : hint
     }
   }
 }

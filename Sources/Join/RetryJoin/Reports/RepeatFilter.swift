@@ -43,33 +43,12 @@ extension AttemptReport {
   /// logged in full.
   fileprivate func hasSameResults(as other: AttemptReport) -> Bool {
     if case .joined = conclusion { return false }
-    return conclusion == other.conclusion && seeds == other.seeds && entries.count == other.entries.count
-      && zip(entries, other.entries).allSatisfy { $0.hasSameResults(as: $1) }
-  }
-}
-
-extension AttemptReport.Entry {
-  /// Whether two results are equal, apart from their times.
-  fileprivate func hasSameResults(as other: AttemptReport.Entry) -> Bool {
-    guard entry == other.entry else { return false }
-    switch (result, other.result) {
-    case (.answered(let report), .answered(let other)): return Self.gist(report.summary) == Self.gist(other.summary)
-    case (.held(_, let error), .held(_, let other)):
-      return error.map { Self.gist("\($0)") } == other.map { Self.gist("\($0)") }
-    // An entry that keeps failing alternates between being held and getting the same error again. Treat both as the
-    // same result.
-    case (.answered(let report), .held(_, let error?)), (.held(_, let error?), .answered(let report)):
-      return report.error.map { Self.gist("\($0)") } == Self.gist("\(error)")
-    case (.running(let found), .running(let other)): return found == other
-    case (.answered, _), (.held, _), (.running, _): return false
-    }
-  }
-
-  /// Splits a text into words for comparison. Drops long words that contain digits, because they are probably request
-  /// IDs, which differ each time.
-  private static func gist(_ text: String) -> [Substring] {
-    text.split { !$0.isLetter && !$0.isNumber && $0 != "-" }.filter { word in
-      word.utf8.count < 12 || !word.contains(where: \.isNumber)
-    }
+    // An entry with its own schedule may be between its lookup and its dials. It then still shows its last result.
+    let hasSameSeeds = entries.isEmpty ? seeds == other.seeds : entries.map(\.seeds) == other.entries.map(\.seeds)
+    return conclusion == other.conclusion && hasSameSeeds
+      && zip(entries, other.entries).allSatisfy { entry, earlier in
+        guard let failure = entry.failure else { return earlier.failure == nil && entry.found == earlier.found }
+        return earlier.failure.map(failure.repeats) ?? false
+      }
   }
 }

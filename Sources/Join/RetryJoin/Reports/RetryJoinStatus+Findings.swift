@@ -1,7 +1,6 @@
-import JoinDiscovery
+package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
-import LocalSystem
 
 extension RetryJoinStatus {
   /// Returns the findings about joining: the `faults`, and a finding about the state of the join with details for each
@@ -22,7 +21,7 @@ extension RetryJoinStatus {
   package var entryFacts: LocalFacts.Entries {
     if entries.isEmpty { return .missing }
     let areAllJoined = entries.allSatisfy { entry in
-      entry.error == nil && entry.seeds.map { $0.possibleMembers == $0.joined } == true
+      entry.failure == nil && entry.seeds.map { $0.possibleMembers == $0.joined } == true
     }
     return areAllJoined ? .allJoined : .incomplete
   }
@@ -33,7 +32,7 @@ extension RetryJoinStatus {
     guard entries.allSatisfy(\.isFruitless), !entries.contains(where: { $0.seeds?.thisNode ?? 0 > 0 }) else {
       return nil
     }
-    let seeds = entries.flatMap { $0.seeds?.failures.flatMap(\.seeds.named) ?? [] }
+    let seeds = entries.flatMap(\.failedSeeds)
     return seeds.isEmpty ? nil : seeds
   }
 
@@ -47,20 +46,16 @@ extension RetryJoinStatus {
     // True if the node has stopped trying without reaching a limit, for example after it has lost a cluster that it
     // joined with the option `join`. That is the configured behavior, so it is not reported as a problem.
     let isAsTold = phase == .exhausted && !hasGivenUp
-    let command = ProgramName.current
-    let restart = "correct the cause, and run '\(command) reload', or '\(command) join ADDRESS'"
+    let restart = "correct the cause, and run \(SuggestedCommand.text("reload"))"
     var details = entries.filter { !$0.findsOnlyThisNode }.flatMap(\.details)
     // A fault of this node itself can make every seed fail, so mark each detail as being about this node too.
     for index in details.indices { details[index].about += [.program, .ownAddress, .ownName] }
-    var finding = Finding(
-      entries.contains(where: \.hasOutage) ? .lookupFailed : .notJoined, joinState,
-      details: details,
+    return Finding(
+      entries.contains(where: \.hasOutage) ? .notJoinedAfterOutage : .notJoined, joinState, details: details,
       remedy: portHint ?? (phase == .exhausted ? restart : nil), severity: isAsTold ? .pending : .problem,
       // Wait longer if a cluster is expected to accept this node. A server that returns at a new address is refused for
       // up to a minute.
       delay: awaitsCluster ? .seconds(120) : .seconds(60), topic: entries.map(\.entry))
-    finding.actsAs = .notJoined
-    return finding
   }
 
   private var joinState: String {
@@ -80,57 +75,56 @@ extension RetryJoinStatus {
   /// entry would hide a mistake in another entry.
   private var unusedEntriesNote: Finding? {
     guard phase == .joined else { return nil }
-    let stated = Set(faults.flatMap(\.details).map(\.subject))
-    let details = entries.filter(\.isFruitless).flatMap(\.details).filter { !stated.contains($0.subject) }
-    let count = Set(details.map(\.subject)).count
-    let summary = "\(count) \(count == 1 ? "entry leads" : "entries lead") to no member"
-    return details.isEmpty ? nil : Finding(.unusedEntries, summary, details: details, severity: .note)
+    let stated = Set(faults.flatMap(\.details).flatMap(\.about))
+    let unused = entries.filter { $0.isFruitless && stated.isDisjoint(with: $0.details.flatMap(\.about)) }
+    let summary = "\(unused.count) \(unused.count == 1 ? "entry leads" : "entries lead") to no member"
+    return unused.isEmpty ? nil : Finding(.unusedEntries, summary, details: unused.flatMap(\.details), severity: .note)
   }
 }
 
 extension RetryJoinStatus.Entry {
   /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
   package var isFruitless: Bool {
-    if error != nil || found == 0 { return true }
+    if failure != nil || found == 0 { return true }
     guard let seeds else { return false }
     let hasFailures = seeds.refused.count + seeds.timedOut.count + seeds.failed.count > 0
     return hasFailures && seeds.joined + seeds.notNeeded + seeds.thisNode + seeds.unfinished == 0
   }
 
+  /// A few of the seeds with each fault.
+  package var failedSeeds: [HostPort] { seeds?.failures.flatMap(\.seeds.named) ?? [] }
+
   fileprivate var findsOnlyThisNode: Bool {
-    error == nil && seeds.map { $0.thisNode > 0 && $0.possibleMembers == 0 } == true
+    failure == nil && seeds.map { $0.thisNode > 0 && $0.possibleMembers == 0 } == true
   }
 
-  /// The last result of the entry with its remedy. If the seeds have failed in different ways, there is one detail for
-  /// each way.
+  /// Why the entry leads to no member: one detail about its lookup, or one for each of the first seeds that fail.
   fileprivate var details: [Finding.Detail] {
-    func detail(_ explanation: Explanation, seeds: [HostPort] = []) -> Finding.Detail {
-      Finding.Detail(entry, explanation, about: [.entry(entry)] + seeds.map(Finding.Subject.node))
-    }
-    if let failure { return [detail(failure.explanation)] }
-    if heldFor == nil, let emptiness {
-      let remedy =
-        emptiness.remedy.isEmpty ? "correct the entry, or start the nodes that it looks for" : emptiness.remedy
-      return [detail(Explanation(emptiness.cause, remedy: remedy))]
+    let subject = Finding.Subject.entry(entry)
+    if let explanation = failure?.briefExplanation ?? answer?.emptiness {
+      return [Finding.Detail(entry, explanation, about: [subject])]
     }
     guard heldFor == nil, let failures = seeds?.failures, !failures.isEmpty else {
-      return [detail(Explanation(AttemptLine.describe(self)))]
+      return [Finding.Detail(entry, cause: result, about: [subject])]
     }
-    return failures.map { fault, group in
-      // The first detail also says what the lookup has found, and by which defaults.
-      let isFirst: Bool = kind.address == nil && fault == failures[0].fault
-      let found: String = isFirst ? "\(summary ?? ""): " : ""
-      let suspects: [UsedDefault] = isFirst && seeds?.hasNoAnswer == true ? defaults : []
-      let remedy: String = suspects.advice(for: .noAnswer, after: fault.explanation.remedy)
-      return detail(Explanation(found + cause(of: fault, at: group), remedy: remedy), seeds: group.named)
+    let details = failures.flatMap { fault, group in
+      group.named.flatMap { seed in
+        fault.finding(of: source.kind.address == nil ? "\(seed)" : entry, about: [subject, .node(seed)]).details
+      }
     }
+    // If all seeds are down, the lookup may have seen other addresses.
+    let trouble = isFruitless ? Alternative.Trouble(failures.map(\.fault)) : nil
+    guard let answer, let advice = trouble.map({ answer.alternatives.advice(for: $0) }), !advice.isEmpty else {
+      return details
+    }
+    return details + [Finding.Detail(entry, cause: answer.summary, remedy: advice, about: details[0].about)]
   }
+}
 
-  private func cause(of fault: SeedFault, at group: SeedGroup) -> String {
-    let cause = fault.explanation.cause
-    let hasReason = ![.refused, .timedOut].contains(fault.kind)
-    if kind.address != nil { return hasReason ? cause : AttemptLine.describe(self) }
-    let words = hasReason ? "failed (\(group.words)): \(cause)" : "\(cause) (\(group.words))"
-    return "\(group.count) \(words)"
+extension Alternative.Trouble {
+  /// Creates the trouble that the faults of seeds show; nil unless all those seeds are down.
+  package init?(_ faults: [SeedFault]) {
+    guard !faults.isEmpty, faults.allSatisfy(\.isDown) else { return nil }
+    self = faults.contains(.refused) ? .refusal : .noAnswer
   }
 }

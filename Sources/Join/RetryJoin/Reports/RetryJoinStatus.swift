@@ -1,6 +1,5 @@
 package import JoinDiscovery
 package import JoinMembership
-import JoinPrimitives
 
 /// The progress of a node's attempts to join a cluster, at one point in time.
 public struct RetryJoinStatus: Sendable, Equatable {
@@ -26,37 +25,32 @@ public struct RetryJoinStatus: Sendable, Equatable {
 
   /// The state of one entry.
   public struct Entry: Sendable, Equatable {
-    /// The text of the entry, without secrets.
-    public let entry: String
-    /// Whether the entry is a host, a DNS query, or something else.
-    package let kind: LoopEntry.Kind
+    package let source: LoopEntry
     /// Whether the entry is being looked up.
-    package let isRunning: Bool
-    /// The number of seeds that the last successful lookup found; nil if no lookup has succeeded yet.
-    public let found: Int?
-    /// Whether the last successful lookup skipped the remaining pages of results, because this node had already joined.
-    public let hasSkippedPages: Bool
-    /// The error of the last lookup, with the remedy.
-    public let error: String?
+    package var isRunning: Bool = false
+    /// The result of the last successful lookup.
+    var answer: EntryReport?
+    /// The error of the last lookup.
+    var failure: DiscoveryError?
     /// The time until the entry may be looked up again, for example after throttling; nil if there is no such wait.
-    public let heldFor: Duration?
-    /// A description of the result of the last successful lookup; nil if no lookup has succeeded yet.
-    package let summary: String?
+    public internal(set) var heldFor: Duration?
     /// The results of dialing the entry's seeds; nil if the entry has not provided any seeds yet.
-    package let seeds: SeedCounts?
+    package var seeds: SeedCounts?
     /// The time since the last lookup ended; nil if no lookup has ended yet. Zero if the entry is the address of a live
     /// member.
-    package let age: Duration?
+    package var age: Duration?
     /// Whether the lookups of the entry have been failing for at least 45 s. A DNS name that is not published yet does
     /// not count as a failure.
     var hasOutage: Bool = false
-    /// The error of the last lookup.
-    var failure: DiscoveryError?
-    /// An explanation of why the last successful lookup found nothing, and what to check; nil if that lookup found
-    /// seeds.
-    var emptiness: Explanation?
-    /// The defaults that have decided the result of the last successful lookup.
-    var defaults: [UsedDefault] = []
+
+    /// The text of the entry, without secrets.
+    public var entry: String { source.label }
+    /// The number of seeds that the last successful lookup found; nil if no lookup has succeeded yet.
+    public var found: Int? { answer?.found }
+    /// Whether the last successful lookup skipped the remaining pages of results, because this node had already joined.
+    public var hasSkippedPages: Bool { answer?.hasSkippedPages ?? false }
+    /// The error of the last lookup, with the remedy.
+    public var error: String? { failure?.summary }
   }
 
   /// The result of an attempt or rejoin check, as text like that in the log.
@@ -68,8 +62,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let number: Int?
     /// The event: `joined`, `alone`, `join failed` or `rejoin check`.
     package let event: String
-    /// The `key=value` pairs, the results and the hint of the log line, separated by ` | `. The text contains no
-    /// secrets.
+    /// The `key=value` pairs of the log line.
     package let details: String
     /// The result in a sentence, without causes and remedies.
     package let summary: String
@@ -106,7 +99,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   var portHint: String?
 
   /// The results of the seeds in the last report, in words; empty if there were none.
-  public var seeds: String { AttemptLine.describe(seedCounts) }
+  public var seeds: String { seedCounts.text() }
 }
 
 /// The counters of the retry loop since it started. Anyone may read the counters as metrics, so they contain no node
@@ -157,7 +150,7 @@ package struct RetryJoinCounters: Sendable, Equatable {
     }
   }
 
-  mutating func count(_ result: SeedOutcome.Result) {
+  mutating func count(_ result: DialResult) {
     let word =
       switch result {
       case .joined: "joined"

@@ -13,8 +13,8 @@ package struct SeedCounts: Sendable, Equatable {
   package var refused = SeedGroup()
   /// Seeds that are this node.
   package var thisNode = 0
-  /// Seeds that failed for other reasons, keyed by the reason.
-  package var failed: [String: SeedGroup] = [:]
+  /// Seeds that failed for other reasons, by their fault.
+  package var failed: [SeedFault: SeedGroup] = [:]
   /// Seeds that cannot be dialed until the join port is known.
   var withoutPort = 0
   /// Seeds that are being dialed, or are about to be.
@@ -26,20 +26,19 @@ package struct SeedCounts: Sendable, Equatable {
   var leftOut = 0
 
   /// Counts a result.
-  package mutating func count(_ result: SeedOutcome.Result, of endpoint: HostPort) {
+  package mutating func count(_ result: DialResult, of endpoint: HostPort) {
     switch result {
     case .joined: joined += 1
     case .notNeeded: notNeeded += 1
     case .timedOut: timedOut.add(endpoint)
     case .refused: refused.add(endpoint)
     case .thisNode: thisNode += 1
-    case .otherCluster(let reason), .failed(let reason):
-      failed[reason.isEmpty ? "unknown reason" : reason, default: SeedGroup()].add(endpoint)
+    case .otherCluster(let fault), .failed(let fault): failed[fault, default: SeedGroup()].add(endpoint)
     }
   }
 
   /// Counts the result of a seed that was counted in `open` until now.
-  mutating func close(_ result: SeedOutcome.Result, of endpoint: HostPort, isAtOwnPort: Bool) {
+  mutating func close(_ result: DialResult, of endpoint: HostPort, isAtOwnPort: Bool) {
     open -= 1
     count(result, of: endpoint)
     switch result {
@@ -49,30 +48,30 @@ package struct SeedCounts: Sendable, Equatable {
   }
 
   /// The result of the seed, for counts that cover a single seed; nil while that seed has no result.
-  var onlyResult: SeedOutcome.Result? {
+  var onlyResult: DialResult? {
     if joined > 0 { return .joined(name: nil) }
     if notNeeded > 0 { return .notNeeded }
     if thisNode > 0 { return .thisNode }
     if refused.count > 0 { return .refused }
     if timedOut.count > 0 { return .timedOut }
-    return failed.keys.first.map { .failed(reason: $0) }
+    return failed.keys.first.map { .failed($0) }
+  }
+
+  var failedCount: Int { failed.values.reduce(0) { $0 + $1.count } }
+
+  /// The groups of `failed`, the largest first.
+  var rankedFaults: [(fault: SeedFault, seeds: SeedGroup)] {
+    failed.map { (fault: $0.key, seeds: $0.value) }
+      .sorted { ($1.seeds.count, $0.seeds.words) < ($0.seeds.count, $1.seeds.words) }
   }
 
   /// The seeds that could not be joined, grouped by their fault.
   var failures: [(fault: SeedFault, seeds: SeedGroup)] {
-    let others = failed.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
-    let all: [(SeedOutcome.Result, SeedGroup)] =
-      [(.timedOut, timedOut), (.refused, refused)] + others.map { (.failed(reason: $0.key), $0.value) }
-    return all.filter { $1.count > 0 }.compactMap { result, seeds in SeedFault(result).map { ($0, seeds) } }
+    ([(.timedOut, timedOut), (.refused, refused)] + rankedFaults).filter { $0.seeds.count > 0 }
   }
-
-  /// Whether seeds are down or out of reach, and no other node has answered.
-  var hasNoAnswer: Bool { joined + notNeeded == 0 && !failures.isEmpty && failures.allSatisfy(\.fault.isDown) }
 
   /// The number of seeds that are, or may be, other members.
-  var possibleMembers: Int {
-    joined + notNeeded + timedOut.count + refused.count + failed.values.reduce(0) { $0 + $1.count } + unfinished
-  }
+  var possibleMembers: Int { joined + notNeeded + timedOut.count + refused.count + failedCount + unfinished }
 
   /// The number of seeds without a result.
   var unfinished: Int { withoutPort + open }

@@ -121,9 +121,10 @@ struct APIPage {
     let textFormat = """
       ### The text format
 
-      By default, the log is text, with fields written as `key=value`. The lines of an attempt differ from their JSON:
+      By default, the log is text, with fields written as `key=value`. A line has at most 400 characters: longer \
+      values end in `…`, except at the level `debug`. The lines of an attempt differ from their JSON:
 
-      - The results of the entries and seeds, and the hint, follow the fields in words.
+      - They leave out the results of the entries and seeds, whose failures have lines of their own.
       - `elapsed` and `next_attempt` are durations with a unit, such as `2.1s`.
       - `attempt` is omitted if it is 0, and `late=true` stands for the result `finished_late`.
       - `after_attempt` replaces `attempt` if the node joins between two attempts, for example because a seed has come up.

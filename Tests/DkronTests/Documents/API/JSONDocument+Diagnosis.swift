@@ -19,7 +19,7 @@ extension JSONDocument {
       "A finding",
       """
       A finding is something that is wrong or worth knowing; see [Troubleshooting](troubleshooting.md). Its `kind` is \
-      one of \(Finding.Kind.allCases.map(\.rawValue).sorted().asAlternatives).
+      one of \(Set(Finding.Kind.allCases.map(\.reported.rawValue)).sorted().asAlternatives).
       """,
       samples: samples(of: Finding.self),
       meanings: [

@@ -9,14 +9,15 @@ extension JSONDocument {
     fields: [
       ("time", "string", "The time in ISO 8601 format, in UTC."),
       ("level", "string", "One of `trace`, `debug`, `info`, `warn`, `error` or `fatal`."),
-      ("message", "string", "The event. An explanation or a remedy may follow after a vertical bar."),
+      ("message", "string", "The event, or the whole text of a warning that has no fields."),
     ])
 
   static let logAttempt: JSONDocument = .init(
     "Attempts to join",
     """
-    The events `joined`, `alone` and `join failed` report an attempt, and `entries checked` reports a rejoin check. \
-    `attempt` and `result` are always present, and the other fields are optional. Long lists are shortened.
+    The events `joined`, `alone` and `join failed` report an attempt, and `entries checked` reports a rejoin check \
+    that has joined a member. At the level `debug`, `nothing new` reports the other checks and the repeats that the \
+    log leaves out. `attempt` and `result` are always present, and the other fields are optional. Long lists are shortened.
     """,
     fields: [
       (
@@ -61,7 +62,11 @@ extension JSONDocument {
     ])
 
   static let logEvent: JSONDocument = .init(
-    "Other events", "Each of the other events has a few of these fields. Most numbers in them are strings.",
+    "Other events",
+    """
+    Each of the other events has a few of these fields. Most numbers in them are strings. \
+    [How joining works](retry-join.md#the-log) lists the events that say why an attempt has failed.
+    """,
     fields: [
       ("action", "string", "The action of a key request."),
       ("address", "string", "The address of the member, server or socket that the event is about."),
@@ -74,18 +79,24 @@ extension JSONDocument {
         "How often the event has occurred, or how many seeds or peers it is about. It is a number only when it counts "
           + "dropped log lines."
       ),
+      ("detail", "string", "The first entry, seed or member that has a problem, with its cause."),
       ("encryption", "string", "The cipher for gossip, or `off`."),
       ("entry", "string", "The entry without its secrets."),
       ("error", "string", "An error that a library has attached to the event."),
+      ("exit_after", "string", "The time until a sidecar without a network exits."),
       ("file", "string", "The path of the file that the event is about."),
+      ("first", "string", "The lowest address among the seeds that have failed for one cause."),
       ("from", "string", "The sender of a rejected message, or this node's former address."),
+      ("hint", "string", "What to do about the event."),
       ("id", "string", "The ID of a gossip key, which does not reveal the key."),
       ("incarnation", "string", "The incarnation number with which this node has refuted a suspicion."),
       ("kind", "string", "The `kind` of [a finding](#a-finding), in `problem began` and `problem ended`."),
+      ("marked_as_left", "string", "The failed members that a worker gives up when it follows new servers."),
       ("members", "string", "The number of members that a Serf agent lists."),
       ("membership", "string", "It is `stub` in events of that membership."),
       ("name", "string", "The name of the member or tag that the event is about."),
-      ("next_attempt", "string", "The time until the agent reconnects or reopens a socket, such as `2s`."),
+      ("next_attempt", "string", "The time until the agent tries again, such as `2s`."),
+      ("next_lookup", "string", "The time until a paused entry is looked up again."),
       ("other", "string", "The second address in a name conflict."),
       ("other_live_members", "string", "The number of other live members."),
       ("overridden", "string", "The keys of the file that a flag or a variable overrides."),

@@ -87,7 +87,7 @@ extension JSONDocument {
         "entries": "The last result of each entry.",
         "entries[].entry": "The entry without its secrets.",
         "entries[].result": "The result in one line.",
-        "entries[].shortResult": "The result without the causes that a finding or an earlier entry already states.",
+        "entries[].shortResult": "The result without the causes that a finding already states.",
         "entries[].found": "The number of seeds that the last successful lookup found.",
         "entries[].seeds": "",
         "entries[].seeds.NAME": "The number of seeds with an outcome. [The log](#the-log) lists the outcomes.",
@@ -103,7 +103,8 @@ extension JSONDocument {
         "attempts[].number": "The number of the attempt. A rejoin check has none.",
         "attempts[].secondsAgo": "The time since it ended.",
         "attempts[].event": "The event in the log, such as `join failed`.",
-        "attempts[].details": "The rest of that log line. Here, `elapsed` counts only from the start of this attempt.",
+        "attempts[].details":
+          "The fields of that line in the text log. Here, `elapsed` counts only from the start of this attempt.",
         "attempts[].summary": "The result in one sentence.",
         "problems": "The problems of the diagnosis, one for each kind, the most severe first.",
         "problems[].kind": "The `kind` of [a finding](#a-finding).",

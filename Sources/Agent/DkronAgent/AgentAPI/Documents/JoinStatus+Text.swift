@@ -14,9 +14,12 @@ extension JoinStatus {
   /// The results of the seeds, if the lines of the entries do not show them: saved peers, or seeds without a port.
   package var seedLine: String? { !seeds.isEmpty && entries.allSatisfy { $0.seeds == nil } ? "seeds: \(seeds)" : nil }
 
-  /// The results of the entries, at most 41 lines. Many entries with the same result share a line.
+  /// The results of the entries that no finding names, at most 41 lines. Many entries with the same result share a line.
   package var entryLines: [(text: String, hasFailed: Bool)] {
-    let groups = Dictionary(grouping: entries.indices) { entries[$0].result }
+    let named = diagnosis.namedSubjects
+    let groups = Dictionary(grouping: entries.indices.filter { !named.contains(entries[$0].entry.excerpt()) }) {
+      entries[$0].result
+    }
     let lines = groups.values.flatMap { indices in
       guard indices.count > Self.maximumGroup else {
         return indices.map { (index: $0, text: "\(entries[$0].entry): \(result(at: $0))\(age(of: [$0]))") }

@@ -22,7 +22,7 @@ package struct JoinStatus: Codable, Sendable {
     var entry: String
     /// The result in one line.
     package var result: String
-    /// The result without the causes that a finding or an earlier entry states; nil if it has none of those.
+    /// The result without the causes that a finding states; nil if it has none of those.
     var shortResult: String?
     /// The number of seeds that the last successful lookup found; nil before the first one.
     package var found: Int?
@@ -46,7 +46,7 @@ package struct JoinStatus: Codable, Sendable {
     package var number: Int?
     /// The event, such as `join failed`.
     package var event: String
-    /// The facts, the results and the hint, in the words of the log.
+    /// The fields of its line in the text log.
     package var details: String
     /// The result in a sentence, without causes and remedies.
     package var summary: String

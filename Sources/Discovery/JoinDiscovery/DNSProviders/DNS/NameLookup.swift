@@ -80,7 +80,7 @@ struct NameLookup: Sendable {
       return try await answer(to: DNSQuestion(name, .srv)).get()
     } catch {
       var failure = DiscoveryError(error, in: provider)
-      if failure.isMissingName { failure.message = "\(name) has no SRV record\(error.askedServers)" }
+      if failure.isMissingName { failure.cause = "\(name) has no SRV record\(error.askedServers)" }
       throw failure
     }
   }

@@ -44,7 +44,7 @@ enum MulticastDNS: DiscoveryProvider {
         }
       }
     } catch {
-      throw Self.error(error.reason == .cancelled ? .cancelled : .unreachable, "\(error)", remedy: remedy(for: error))
+      throw Self.error(error.reason == .cancelled ? .cancelled : .unreachable, "\(error)", remedy: error.remedy)
     }
     if let reportError { throw reportError }
     var page: SeedPage = results.remainder
@@ -54,16 +54,6 @@ enum MulticastDNS: DiscoveryProvider {
         + "service=_dkron._tcp"
     }
     try await report(page)
-  }
-
-  /// Returns the remedy for a query that was not sent. The failure ends in the words of the system.
-  private static func remedy(for error: NameResolutionError) -> String {
-    guard case .failed(let cause) = error.reason else { return "" }
-    if cause.hasSuffix(Shortage.descriptors.cause) { return Shortage.descriptors.remedy }
-    let isForbidden = cause.hasSuffix("Operation not permitted") || cause.hasSuffix("Permission denied")
-    return isForbidden
-      ? "allow UDP to port 5353 in the firewall or security policy of this machine"
-      : "check the network interfaces of this machine"
   }
 
   /// Creates an option for a part of the service's name. Programs announce any labels, not only those of RFC 6763.

@@ -40,14 +40,16 @@ final class ClusterKeys: Sendable {
     let ring = stored.keys(for: configured)
     if ring == nil, let objection = stored.objection { throw objection }
     for key in configured?.keys ?? [] where stored.hasRemoved(key) {
-      logger.warning("removed gossip key ignored | take it out of encrypt", metadata: ["id": "\(key.id)"])
+      logger.warning("removed gossip key ignored", metadata: ["id": "\(key.id)", "hint": "take it out of encrypt"])
     }
     if let ring, let former = stored.ring {
       // The history of an earlier format depends on today's `encrypt`.
       try? stored.saveHistory()
-      logger.info(
-        former.includes(ring) ? "gossip keys loaded" : "stored gossip keys ignored | encrypt has a new key",
-        metadata: ["file": "\(file.path)"])
+      if former.includes(ring) {
+        logger.info("gossip keys loaded", metadata: ["file": "\(file.path)"])
+      } else {
+        logger.info("stored gossip keys ignored", metadata: ["file": "\(file.path)", "cause": "encrypt has a new key"])
+      }
     }
     return State(ring: ring, stored: stored)
   }
@@ -119,7 +121,7 @@ final class ClusterKeys: Sendable {
       }
     } catch {
       // A node without stored keys may well have a read-only folder.
-      if hadRing { logger.warning("stored gossip keys not updated | \(error)") }
+      if hadRing { logger.warning("stored gossip keys not updated", metadata: ["cause": "\(error)"]) }
     }
   }
 

@@ -1,4 +1,4 @@
-package import JoinCryptography
+internal import JoinCryptography
 package import JoinPrimitives
 
 /// The encryption keys of a node. The primary key encrypts; all keys decrypt.
@@ -25,7 +25,7 @@ package struct KeyRing: Sendable, Hashable {
   }
 
   /// Creates a ring from a value of `encrypt`. Its first key is the primary one.
-  package init(parsing text: Secret) throws(GossipKeyText.Mistake) {
+  package init(parsing text: Secret) throws(Explanation) {
     let valid = try GossipKeyText.keys(in: text).compactMap { try? GossipKey($0) }
     keys = valid.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }

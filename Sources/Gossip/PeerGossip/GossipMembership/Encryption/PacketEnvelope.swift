@@ -1,4 +1,5 @@
 internal import JoinCryptography
+internal import JoinPrimitives
 
 /// The label and encryption of a packet. The label is not encrypted.
 struct PacketEnvelope: Sendable {
@@ -9,7 +10,7 @@ struct PacketEnvelope: Sendable {
   var overhead: Int { label.header.count + (ring == nil ? 0 : SealedPayload.overhead) }
 
   /// Encrypts a packet and adds the label.
-  func wrap(_ packet: [UInt8]) throws(SecureRandomError) -> [UInt8] {
+  func wrap(_ packet: [UInt8]) throws(Explanation) -> [UInt8] {
     guard let ring else { return label.header + packet }
     return label.header + (try SealedPayload.seal(packet, with: ring.primary, authenticating: label.bytes))
   }
@@ -57,7 +58,7 @@ enum SealedPayload {
   /// Encrypts a message with a new nonce.
   static func seal(
     _ plaintext: [UInt8], with key: GossipKey, authenticating context: [UInt8]
-  ) throws(SecureRandomError) -> [UInt8] {
+  ) throws(Explanation) -> [UInt8] {
     let nonce = try SecureRandom.bytes(AESGCM.nonceSize)
     return [Version.unpadded.rawValue] + nonce + key.cipher.seal(plaintext, nonce: nonce, authenticating: context)
   }

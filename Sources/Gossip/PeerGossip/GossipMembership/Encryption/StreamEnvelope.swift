@@ -1,5 +1,5 @@
 internal import GossipCore
-internal import JoinCryptography
+internal import JoinPrimitives
 
 /// The label and encryption of a message on a stream. An encrypted message comes in a frame with its length.
 ///
@@ -14,7 +14,7 @@ struct StreamEnvelope: Sendable {
   let ring: KeyRing?
 
   /// Encrypts the message of one side, and adds the label if that side is the initiator.
-  func wrap(_ message: [UInt8], from side: StreamSide) throws(SecureRandomError) -> [UInt8] {
+  func wrap(_ message: [UInt8], from side: StreamSide) throws(Explanation) -> [UInt8] {
     let start = side == .initiator ? label.header : []
     guard let ring else { return start + message }
     let header = Self.header(length: message.count + SealedPayload.overhead)

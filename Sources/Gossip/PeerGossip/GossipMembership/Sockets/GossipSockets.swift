@@ -60,7 +60,7 @@ struct GossipSockets: Sendable {
       .serverChannelOption(.backlog, value: 256)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          let pause = AcceptPause { context.rejections.noteUnaccepted($0, cause: $1, at: channel.localAddress) }
+          let pause = AcceptPause(logger: context.rejections.logger)
           try channel.pipeline.syncOperations.addHandler(pause)
         }
       }

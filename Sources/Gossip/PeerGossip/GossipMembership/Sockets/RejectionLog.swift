@@ -1,6 +1,8 @@
 internal import Glibc
 internal import GossipCore
 internal import JoinDrivers
+internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import Synchronization
@@ -15,7 +17,7 @@ final class RejectionLog: Sendable {
     var unsent = 0
   }
 
-  private let logger: Logger
+  let logger: Logger
   private let uptime: @Sendable () -> Duration
   private let state = Mutex(State())
 
@@ -40,15 +42,8 @@ final class RejectionLog: Sendable {
     }
     guard let count else { return }
     let sender = peer.map { isIncoming ? "\($0.address)" : "\($0)" } ?? "unknown"
-    logger.warning(
-      "message rejected | \(isIncoming ? error.incomingRemedy : error.remedy)",
-      metadata: ["from": "\(sender)", "cause": "\(error.message)", "count": "\(count)"])
-  }
-
-  /// Logs why the streams of other members cannot be accepted.
-  func noteUnaccepted(_ message: String, cause: String, at address: SocketAddress?) {
-    let place: String = "\(address?.ipAddress ?? ""):\(address?.port ?? 0)"
-    logger.warning("\(message)", metadata: ["address": "\(place)", "cause": "\(cause)"])
+    let explanation = Explanation(error.message, remedy: isIncoming ? error.incomingRemedy : error.remedy)
+    logger.warning("message rejected", explanation, ["from": "\(sender)", "count": "\(count)"])
   }
 
   /// Counts a packet that was not sent. Without an error, it is not logged.
@@ -63,6 +58,6 @@ final class RejectionLog: Sendable {
     guard let error, let count else { return }
     logger.warning(
       "packet not sent",
-      metadata: ["to": "\(peer)", "cause": "\(SocketFailure.reason(of: error))", "count": "\(count)"])
+      metadata: ["to": "\(peer)", "cause": "\(SocketFailure(error).cause)", "count": "\(count)"])
   }
 }

@@ -67,7 +67,7 @@ final class ReopeningChannel: Sendable {
         return
       } catch {
         pause = min(pause * 2, Self.longestPause)
-        let cause = SocketFailure.reason(of: error)
+        let cause = SocketFailure(error).cause
         if let count = throttle.note(cause, at: start.duration(to: clock.now)) {
           logger.error(
             "cannot reopen socket",

@@ -32,11 +32,11 @@ struct StreamConnector: Sendable {
     } catch is CancellationError {
       return
     } catch {
-      fail(id, SocketFailure.result(of: error))
+      fail(id, SocketFailure(error).result)
     }
   }
 
-  private func fail(_ id: StreamID, _ result: SeedOutcome.Result) {
+  private func fail(_ id: StreamID, _ result: DialResult) {
     context.inputs.post(.stream(id, .failed(result)))
     context.inputs.post(.ended(id))
   }

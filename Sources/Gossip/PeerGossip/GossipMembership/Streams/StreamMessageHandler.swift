@@ -86,8 +86,8 @@ final class StreamMessageHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // If the message does not arrive, the other side resets the connection when its own time is up.
-    let remedy: String = "if this persists, check the firewalls and the MTU: the network may lose large packets"
-    finish(with: .failed(.failed(reason: "\(SocketFailure.reason(of: error)); \(remedy)")))
+    let remedy: String = "if this persists, check the MTU: the network may lose large packets"
+    finish(with: .failed(.failed(.general(SocketFailure(error).cause, remedy: remedy))))
     context.close(promise: nil)
   }
 
@@ -101,8 +101,11 @@ final class StreamMessageHandler: ChannelInboundHandler {
   private func reject(_ error: EnvelopeError, _ context: ChannelHandlerContext) {
     shared.rejections.note(
       error, from: context.remoteAddress.flatMap { PeerAddress($0) }, isIncoming: id.side == .incoming)
-    let reason = "\(error.message); \(error.remedy)"
-    finish(with: .failed(error.isOverload ? .failed(reason: reason) : .otherCluster(reason: reason)))
+    let result: DialResult =
+      error.isOverload
+      ? .failed(.general(error.message, remedy: error.remedy))
+      : .otherCluster(.otherCluster(error.message, remedy: error.remedy))
+    finish(with: .failed(result))
     let reply: String? =
       switch error {
       case .noKey: "remote state is encrypted and encryption is not configured"

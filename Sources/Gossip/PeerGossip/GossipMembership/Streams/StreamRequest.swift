@@ -13,7 +13,7 @@ package struct StreamRequest: Sendable {
     /// Nothing has accepted the connection in time.
     case timedOut
     /// The connect has failed for this other reason.
-    case unreachable(String)
+    case unreachable(SocketFailure)
     /// The other side has accepted the connection, but has not answered in time.
     case silent
     /// The other side has closed the connection without an answer.
@@ -118,8 +118,8 @@ package struct StreamRequest: Sendable {
         $0.close(promise: nil)
       }
     } catch  where !(error is CancellationError) {
-      let isRefused: Bool = SocketFailure.result(of: error) == .refused
-      throw isRefused ? Failure.refused : Failure.unreachable(SocketFailure.reason(of: error))
+      let failure = SocketFailure(error)
+      throw failure.result == .refused ? Failure.refused : Failure.unreachable(failure)
     }
     guard let channel else { throw Failure.timedOut }
     return channel

@@ -57,7 +57,7 @@ extension Examination {
   /// Creates the examination for seeds of which only the TCP port was tested.
   package init(_ outcomes: [SeedOutcome]) {
     seeds = outcomes.map {
-      SeedResult(address: $0.seed.endpoint, faults: [SeedFault($0.result)].compactMap(\.self), isComplete: true)
+      SeedResult(address: $0.seed.endpoint, faults: [$0.dialResult.fault].compactMap(\.self), isComplete: true)
     }
   }
 }

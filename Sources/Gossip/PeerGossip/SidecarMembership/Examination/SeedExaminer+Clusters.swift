@@ -201,7 +201,7 @@ extension SeedExaminer {
   }
 
   private func fault(_ obstacle: JoinObstacle) -> SeedFault {
-    SeedFault(obstacle, side: program?.product.subject ?? "this node")
+    obstacle.fault(side: program?.product.subject ?? "this node")
   }
 
   private func store(_ outcome: Result<Reading, StreamRequest.Failure>, of index: Int, in result: inout Examination) {

@@ -102,8 +102,7 @@ package struct SeedExaminer: Sendable {
       return (nil, failure.fault(at: port, keys: client.keys, beside: program))
     } catch {
       try Task.checkCancellation()
-      let failure = SocketFailure.explanation(of: SocketFailure.reason(of: error))
-      return (nil, .unreachable(Explanation("cannot send a packet: \(failure.cause)", remedy: failure.remedy)))
+      return (nil, SocketFailure(error).fault)
     }
   }
 

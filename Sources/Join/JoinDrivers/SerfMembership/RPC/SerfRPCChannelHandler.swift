@@ -70,7 +70,7 @@ final class SerfRPCChannelHandler: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    fail(.closed(reason: SocketFailure.reason(of: error)), on: context.channel)
+    fail(.closed(reason: SocketFailure(error).cause), on: context.channel)
   }
 
   private func deliver(_ message: SerfRPCDecoder.Message) {

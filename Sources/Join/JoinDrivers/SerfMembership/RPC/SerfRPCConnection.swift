@@ -28,7 +28,7 @@ struct SerfRPCConnection: Sendable {
     } catch let error as CancellationError {
       throw error
     } catch {
-      throw SerfRPCError.unreachable(reason: SocketFailure.reason(of: error))
+      throw SerfRPCError.unreachable(SocketFailure(error))
     }
     guard let channel else {
       throw SerfRPCError.noConnection(after: deadline)

@@ -56,7 +56,7 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
     if failing.isEmpty { return nil }
     return .failedLookups(
       failing.compactMap { state in
-        state.retry.error.map { Finding.Detail(state.label, $0.explanation, about: [.entry(state.label)]) }
+        state.retry.error.map { Finding.Detail(state.label, $0.briefExplanation, about: [.entry(state.label)]) }
       },
       severity: failing.contains { $0.retry.isLasting } ? .problem : .pending)
   }
@@ -94,18 +94,6 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
     let unread = table.indices(where: .hasUnreadPages)
     for index in unread { table[index].forgetUnreadPages() }
     return unread
-  }
-
-  // MARK: - Warnings
-
-  /// Returns actions that log the warnings of a lookup. Leaves out warnings that were already logged for the entry.
-  mutating func warn(of warnings: [String], from index: Int) -> [RetryJoinAction] {
-    warnings.compactMap { table[index].warn(of: $0).map(RetryJoinAction.warn) }
-  }
-
-  /// Returns a warning for each cloud query that finds no machine. Each query causes this warning only once.
-  mutating func warnOfEmptyQueries() -> [RetryJoinAction] {
-    table.indices(where: .needsWarningOfNoMachine).sorted().map { .warn(table[$0].warnOfNoMachine()) }
   }
 
   // MARK: - Retries

@@ -9,15 +9,12 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// The lookup of the current search.
   private enum Lookup: Sendable, Equatable {
     case pending
-    /// The lookup is running, and has found `found` seeds so far. It may have begun in an earlier search.
-    case running(found: Int)
+    /// The lookup may have begun in an earlier search.
+    case running
     case ended(EntryReport)
     /// The entry is not looked up in this search, because a `Hold` has paused its lookups.
     case held
   }
-
-  /// The maximum number of warnings that are logged for one entry.
-  private static var warningLimit: Int { 16 }
 
   let entry: LoopEntry
   private(set) var hold: Hold<Instant>
@@ -31,12 +28,10 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   private(set) var hasUnreadPages: Bool = false
   /// The time at which the last lookup ended.
   private var lookedUpAt: Instant?
-  /// The error of the last lookup. The text of the error is cached, because the status is read often.
-  private var lastFailure: (error: DiscoveryError, text: String)?
-  /// The result of the last successful lookup, whose texts are cached too.
-  private var lastAnswer: (report: EntryReport, summary: String, emptiness: Explanation?)?
-  private var hasWarnedOfNoMachine: Bool = false
-  private var warnings: Set<String> = []
+  /// The error of the last lookup.
+  private var lastFailure: DiscoveryError?
+  /// The result of the last successful lookup.
+  private var lastAnswer: EntryReport?
 
   init(_ entry: LoopEntry, hold: Hold<Instant> = Hold()) {
     self.entry = entry
@@ -54,8 +49,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Whether the last lookup has failed, or was skipped because a `Hold` has paused the entry.
   var hasFailed: Bool { lastFailure != nil || lookup == .held }
   /// Whether the last lookup has succeeded, and has found seeds.
-  var hasSeeds: Bool { lastFailure == nil && lastAnswer?.report.found ?? 0 > 0 }
-  var needsWarningOfNoMachine: Bool { findsNoMachine && !hasWarnedOfNoMachine }
+  var hasSeeds: Bool { lastFailure == nil && lastAnswer?.found ?? 0 > 0 }
 
   /// Whether the entry is a query for a cloud's machines, and has found none.
   var findsNoMachine: Bool {
@@ -88,7 +82,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
       retry.state = .failed
       return .held
     }
-    lookup = .running(found: 0)
+    lookup = .running
     if isRetry { retry.state = .running }
     return .started
   }
@@ -100,8 +94,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Records a page of `count` seeds. Returns true if the page is not empty, and the lookup made an extra request to
   /// get it.
   mutating func receivePage(of count: Int) -> Bool {
-    guard case .running(let found) = lookup, count > 0 else { return false }
-    lookup = .running(found: found + count)
+    guard isRunning, count > 0 else { return false }
     return exchange(&expectsPage, with: false)
   }
 
@@ -110,14 +103,14 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Pass true for `hasOtherSeeds` if another entry has found seeds.
   mutating func finishLookup(
     with report: EntryReport, hasOtherSeeds: Bool, at now: Instant, using random: inout SeededGenerator
-  ) -> String? {
+  ) -> LoopWarning? {
     lookup = .ended(report)
     lookedUpAt = now
     hasUnreadPages = report.hasSkippedPages
-    lastFailure = report.error.map { ($0, $0.summary) }
+    lastFailure = report.error
     let isFirstRefusal = hold.record(report.error, at: now, using: &random)
     guard let error = report.error else {
-      lastAnswer = (report, report.summary, report.emptiness)
+      lastAnswer = report
       retry.recordSuccess()
       return nil
     }
@@ -128,43 +121,15 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     } else {
       retry.recordFailure(error, at: now)
     }
-    guard isFirstRefusal else { return nil }
-    return "lookups paused next_lookup=\(AttemptLine.format(hold.remaining(at: now) ?? .zero)) | \(label): \(error)"
-  }
-
-  // MARK: - What operators see
-
-  /// Returns the log line for a warning of a lookup; nil if the warning was logged before, or `warningLimit` is
-  /// reached.
-  mutating func warn(of warning: String) -> String? {
-    guard warnings.count < Self.warningLimit, warnings.insert(warning).inserted else { return nil }
-    return "lookup warning | \(label): \(warning)"
-  }
-
-  mutating func warnOfNoMachine() -> String {
-    hasWarnedOfNoMachine = true
-    return "lookup warning | \(label): \(lastAnswer?.summary ?? "")"
-  }
-
-  /// Returns the entry and its current result, for an `AttemptReport`.
-  func reported(at now: Instant) -> AttemptReport.Entry {
-    switch lookup {
-    case .pending: .init(entry, .running(found: 0))
-    case .running(let found): .init(entry, .running(found: found))
-    case .ended(let report): .init(entry, .answered(report))
-    case .held: .init(entry, .held(for: hold.remaining(at: now) ?? .zero, because: lastFailure?.error))
-    }
+    return isFirstRefusal ? .lookupsPaused(entry, for: hold.remaining(at: now) ?? .zero) : nil
   }
 
   /// Returns the status of the entry. Pass true for `isMember` if the entry is the address of a live member. The age of
   /// the result is then zero.
   func status(seeds: SeedCounts?, isMember: Bool, at now: Instant) -> RetryJoinStatus.Entry {
     RetryJoinStatus.Entry(
-      entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.report.found,
-      hasSkippedPages: lastAnswer?.report.hasSkippedPages ?? false, error: lastFailure?.text,
-      heldFor: hold.remaining(at: now),
-      summary: lastAnswer?.summary, seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
-      hasOutage: retry.explainsMissingJoin(at: now), failure: lastFailure?.error,
-      emptiness: lastAnswer?.emptiness, defaults: lastAnswer?.report.defaults ?? [])
+      source: entry, isRunning: isRunning, answer: lastAnswer, failure: lastFailure, heldFor: hold.remaining(at: now),
+      seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
+      hasOutage: retry.explainsMissingJoin(at: now))
   }
 }

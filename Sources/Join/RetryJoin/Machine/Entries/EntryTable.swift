@@ -2,7 +2,7 @@
 /// an event need not scan all entries.
 struct EntryTable<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   enum Condition: Int, Sendable, CaseIterable {
-    case isRunning, isRetry, hasAnswered, hasFailed, hasSeeds, hasUnreadPages, needsWarningOfNoMachine
+    case isRunning, isRetry, hasAnswered, hasFailed, hasSeeds, hasUnreadPages
     // The following conditions are false while the entry is being looked up, because that lookup may end the outage.
     case remembersFailure, hasOutageForSentinels, needsRetry
 
@@ -14,7 +14,6 @@ struct EntryTable<Instant: InstantProtocol>: Sendable where Instant.Duration == 
       case .hasFailed: state.hasFailed
       case .hasSeeds: state.hasSeeds
       case .hasUnreadPages: state.hasUnreadPages
-      case .needsWarningOfNoMachine: state.needsWarningOfNoMachine
       case .remembersFailure: !state.isRunning && state.retry.remembersFailure
       case .hasOutageForSentinels: !state.isRunning && state.retry.isForSentinels
       case .needsRetry: !state.isRunning && state.retry.needsPlan

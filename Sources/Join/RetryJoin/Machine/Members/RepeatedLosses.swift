@@ -24,8 +24,8 @@ struct RepeatedLosses<Instant: InstantProtocol>: Sendable where Instant.Duration
     guard count(at: now) >= 3, let address = unreachable else { return nil }
     let detail = Finding.Detail(
       "\(address)", cause: "a member advertises this address, which this node cannot reach",
-      remedy: "let members advertise addresses that this node can reach, add a route, or open that port in firewalls "
-        + "for TCP and UDP", about: [.node(address)])
+      remedy: "let members advertise addresses that this node can reach, and open that port for TCP and UDP",
+      about: [.node(address)])
     return Finding(.membersLost, "this node loses all members again and again", details: [detail], delay: .seconds(5))
   }
 

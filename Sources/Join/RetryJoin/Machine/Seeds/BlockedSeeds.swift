@@ -21,9 +21,7 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
   struct Record: Sendable {
     let seed: Seed
     var origins: Set<SeedOrigin>
-    let result: SeedOutcome.Result
-    /// The obstacle that caused the result; nil if the exchange with the seed was refused before any rule was applied.
-    let obstacle: JoinObstacle?
+    let result: DialResult
     /// The time of the last dial that a lookup or an operator caused. Redials do not change this time.
     let dialedAt: Instant
     /// The plan for dialing the seed again; nil if the seed belongs to another cluster, because such a seed is not
@@ -85,8 +83,10 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
       }
       guard record.redial == nil, record.dialedAt.duration(to: now) < lifetime else { return nil }
       let seed = record.seed.endpoint
-      let detail = Finding.Detail("\(seed)", record.result.explanation, about: [.node(seed)])
-      return .otherCluster([detail], because: record.obstacle)
+      var finding = record.result.fault?.finding(of: "\(seed)", about: [.node(seed)])
+      // While an operator is changing the entries, they may briefly find two clusters.
+      finding?.delay = .seconds(20)
+      return finding
     }
   }
 
@@ -100,14 +100,13 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     let endpoint = outcome.seed.endpoint
     // All seeds of another cluster fail for the same reason, so that reason counts as new only for the first of them.
     let isKnown = records.values.contains {
-      $0.result == outcome.result && ($0.redial == nil || $0.seed.endpoint == endpoint)
+      $0.result == outcome.dialResult && ($0.redial == nil || $0.seed.endpoint == endpoint)
     }
     var former = records.removeValue(forKey: endpoint)
     var record = Record(
-      seed: outcome.seed, origins: Set(origins).union(former?.origins ?? []), result: outcome.result,
-      obstacle: verdict?.obstacle,
+      seed: outcome.seed, origins: Set(origins).union(former?.origins ?? []), result: outcome.dialResult,
       dialedAt: origins.isEmpty ? former?.dialedAt ?? now : now, unconfirmed: former?.unconfirmed ?? [])
-    switch (verdict, verdict?.answer, outcome.result) {
+    switch (verdict, verdict?.answer, outcome.dialResult) {
     case (let verdict?, .wait, _):
       let since = former?.redial?.verdict?.answer == verdict.answer ? former?.redial?.since : nil
       record.redial = Redial(
@@ -118,8 +117,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
       // A blocked seed that is down may be restarting, so keep redialing it. Clear its verdict in the meantime, so that
       // its obstacle does not delay other seeds.
       former?.redial?.due = now.advanced(by: Self.pauseAfterFailure)
-      if outcome.result != .notNeeded { former?.redial?.verdict = nil }
-      if former?.redial != nil || outcome.result == .notNeeded { records[endpoint] = former }
+      if outcome.dialResult != .notNeeded { former?.redial?.verdict = nil }
+      if former?.redial != nil || outcome.dialResult == .notNeeded { records[endpoint] = former }
       return false
     }
     return insert(record) && !isKnown

@@ -23,12 +23,13 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// The seeds that are waiting for a probe. The first element is probed next.
   private var inLine: [Record] = []
   private var probing: [HostPort: Record] = [:]
-  /// All seeds that were added in this search. A seed is added only once, so a seed that accepts connections but cannot
-  /// be joined is dialed only one more time.
-  private var added: Set<HostPort> = []
+  /// All seeds that were added in this search, with their origins. A seed is added only once, so a seed that accepts
+  /// connections but cannot be joined is dialed only one more time.
+  private var added: [HostPort: [SeedOrigin]] = [:]
   /// The time at which a joined node stops probing; nil if it does not probe between rejoin checks.
   private var end: Instant?
   private(set) var nextProbe: Instant?
+  var probesDuringAttempts: Bool = false
 
   init(canProbe: Bool) {
     self.canProbe = canProbe
@@ -41,11 +42,11 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// machines that never become members.
   private var probeLimit: Int { end == nil ? 16 : 4 }
 
-  /// Removes all seeds. The time of the next probe does not change.
-  mutating func reset(probingUntil end: Instant? = nil) {
-    inLine = []
-    probing = [:]
-    added = []
+  /// Removes the seeds of some origins, by default all. The time of the next probe does not change.
+  mutating func reset(probingUntil end: Instant? = nil, where isRemoved: (SeedOrigin) -> Bool = { _ in true }) {
+    inLine.removeAll { $0.origins.contains(where: isRemoved) }
+    probing = probing.filter { !$0.value.origins.contains(where: isRemoved) }
+    added = added.filter { !$0.value.contains(where: isRemoved) }
     self.end = end
   }
 
@@ -55,10 +56,11 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     using random: inout SeededGenerator
   ) {
     guard canProbe, !origins.isEmpty, !goal.isJoined || isProbing(for: goal, at: now) else { return }
-    switch outcome.result {
+    switch outcome.dialResult {
     case .refused, .timedOut, .failed:
-      guard added.count < Self.limit, added.insert(outcome.seed.endpoint).inserted else { break }
-      inLine.append(Record(seed: outcome.seed, origins: origins, hasTimedOut: outcome.result == .timedOut))
+      guard added.count < Self.limit, added[outcome.seed.endpoint] == nil else { break }
+      added[outcome.seed.endpoint] = origins
+      inLine.append(Record(seed: outcome.seed, origins: origins, hasTimedOut: outcome.dialResult == .timedOut))
     case .joined, .notNeeded, .thisNode, .otherCluster: break
     }
     planProbe(for: goal, at: now, using: &random)
@@ -93,6 +95,7 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   }
 
   private func isProbing(for goal: SearchGoal, at now: Instant) -> Bool {
-    goal.isJoined ? end.map { now < $0 } ?? false : goal == .betweenAttempts
+    if goal.isJoined { return end.map { now < $0 } ?? false }
+    return goal == .betweenAttempts || goal == .attempt && probesDuringAttempts
   }
 }

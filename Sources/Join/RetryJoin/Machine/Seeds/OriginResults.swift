@@ -9,6 +9,10 @@ enum SeedOrigin: Sendable, Hashable {
   case savedPeers
   /// A manual join. The loop tracks a seed of a manual join only if the seed is blocked.
   case command
+
+  func isEntry(in indices: Set<Int>) -> Bool {
+    if case .entry(let index) = self { indices.contains(index) } else { false }
+  }
 }
 
 /// Counts the results of the dials separately for each origin of seeds: each entry, and the saved peers.
@@ -30,6 +34,9 @@ struct OriginResults: Sendable {
     return counts
   }
 
+  /// The counts of each entry in the current search.
+  var ofEntries: [SeedCounts] { current.filter { $0.key != .savedPeers }.map(\.value) }
+
   var hasFoundThisNode: Bool { withThisNode.contains { self[$0]?.thisNode ?? 0 > 0 } }
 
   func isWanted(_ origin: SeedOrigin, by wanted: WantedSeeds) -> Bool {
@@ -38,21 +45,25 @@ struct OriginResults: Sendable {
     case .all: true
     case .ofAllEntries: origin != .savedPeers
     case .ofEntriesWithoutPeer: origin != .savedPeers && !withPeer.contains(origin)
-    case .ofEntries(let indices): if case .entry(let index) = origin { indices.contains(index) } else { false }
+    case .ofEntries(let indices): origin.isEntry(in: indices)
     }
   }
 
-  /// Begins a new search. `origins` has one element for each origin of each seed that still has no result.
-  mutating func beginSearch(withOpen origins: [SeedOrigin]) {
-    last = exchange(&current, with: [:])
-    for origin in origins { open(for: origin) }
+  func hasOpen(_ origin: SeedOrigin) -> Bool { current[origin]?.open ?? 0 > 0 }
+
+  /// Begins a new search for some origins. `origins` has one element for each origin of each seed that still has no
+  /// result.
+  mutating func restart(where isRestarted: (SeedOrigin) -> Bool, withOpen origins: [SeedOrigin]) {
+    last = last.filter { !isRestarted($0.key) }.merging(current.filter { isRestarted($0.key) }) { $1 }
+    current = current.filter { !isRestarted($0.key) }
+    for origin in origins where isRestarted(origin) { open(for: origin) }
   }
 
   /// Counts a seed that has no result yet.
   mutating func open(for origin: SeedOrigin) { current[origin, default: SeedCounts()].open += 1 }
 
   /// Counts the result of a seed that `open(for:)` has counted as unfinished.
-  mutating func close(_ result: SeedOutcome.Result, of endpoint: HostPort, isAtOwnPort: Bool, for origin: SeedOrigin) {
+  mutating func close(_ result: DialResult, of endpoint: HostPort, isAtOwnPort: Bool, for origin: SeedOrigin) {
     current[origin, default: SeedCounts()].close(result, of: endpoint, isAtOwnPort: isAtOwnPort)
     if result == .thisNode, origin != .savedPeers { withThisNode.insert(origin) }
   }

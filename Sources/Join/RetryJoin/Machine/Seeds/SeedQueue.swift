@@ -11,7 +11,7 @@ struct SeedQueue: Sendable {
     /// The seed has answered, but was not joined because another seed may be a better choice. It is dialed again after
     /// the other seeds.
     case postponed
-    case finished(SeedOutcome.Result)
+    case finished(DialResult)
 
     var isFinished: Bool { if case .finished = self { true } else { false } }
   }
@@ -23,6 +23,10 @@ struct SeedQueue: Sendable {
     let isAtOwnPort: Bool
     var state: State = .queued
     var mayPostpone: Bool = true
+    /// The origins for which the seed has already failed in their search, and that `addAgain` dials it for once more.
+    var repeatedFor: [SeedOrigin] = []
+    /// The failure that counts while the seed is dialed once more.
+    var earlierState: State?
   }
 
   /// The default for the maximum number of concurrent dials.
@@ -36,8 +40,6 @@ struct SeedQueue: Sendable {
   /// The seeds that cannot be queued yet, because `local` or the join port is still unknown.
   private var portless: [Seed: Set<SeedOrigin>] = [:]
   private var order: DialOrder = .init()
-  /// The seeds that `addAgain` has queued for a second dial in this search.
-  private var repeated: Set<HostPort> = []
   private var dialCount: Int = 0
   private var leftOut: Int = 0
   /// The members that were joined through the finished seeds.
@@ -61,6 +63,9 @@ struct SeedQueue: Sendable {
   var hasFoundThisNode: Bool { results.hasFoundThisNode }
   /// The results of all seeds.
   var counts: SeedCounts { counts(where: { _ in true }) }
+  /// The results of the entries' seeds, first together and then for each entry. Entries on different schedules may
+  /// share a seed, and the next lookup of one removes that seed from the first counts.
+  var countsOfEntries: [SeedCounts] { [counts { $0 != .savedPeers }] + results.ofEntries }
   /// Some of the seeds that have no result yet.
   var openSample: [HostPort] { records.prefix(SeedSurvey.limit).filter { !$0.value.state.isFinished }.map(\.key) }
 
@@ -73,6 +78,9 @@ struct SeedQueue: Sendable {
   func isWanted(_ origin: SeedOrigin, by wanted: WantedSeeds) -> Bool { results.isWanted(origin, by: wanted) }
   func countPortlessSeeds(of origin: SeedOrigin) -> Int { portless.values.count { $0.contains(origin) } }
 
+  /// Returns whether a seed of one origin has no result yet, or may be waiting for the join port.
+  func hasUnfinishedSeeds(of origin: SeedOrigin) -> Bool { results.hasOpen(origin) || local != nil && hasPortlessSeeds }
+
   /// Returns the results of the seeds from one origin. Until all those seeds have a result in the current search,
   /// returns the results of the previous search.
   func result(of origin: SeedOrigin) -> SeedCounts? { results[origin] }
@@ -83,7 +91,7 @@ struct SeedQueue: Sendable {
     counts.withoutPort = portless.values.count { $0.contains(where: isCounted) }
     counts.leftOut = leftOut
     for (endpoint, record) in records where record.origins.contains(where: isCounted) {
-      switch record.state {
+      switch record.earlierState ?? record.state {
       case .queued, .dialing, .postponed: counts.open += 1
       case .finished(let result): counts.count(result, of: endpoint)
       }
@@ -99,7 +107,7 @@ struct SeedQueue: Sendable {
   // MARK: - Adding
 
   /// Stores the addresses and the join port of this node, and adds the seeds that were waiting for that information.
-  mutating func update(_ local: LocalNode, knownResult: (HostPort) -> SeedOutcome.Result? = { _ in nil }) {
+  mutating func update(_ local: LocalNode, knownResult: (HostPort) -> DialResult? = { _ in nil }) {
     self.local = local
     for (seed, origins) in exchange(&portless, with: [:]).sorted(by: { $0.key.isOrdered(before: $1.key) }) {
       for origin in origins { add(seed, from: origin, knownResult: knownResult) }
@@ -108,7 +116,7 @@ struct SeedQueue: Sendable {
 
   /// Adds a seed. If `knownResult` returns a result for the seed, that result is counted, and the seed is not dialed.
   mutating func add(
-    _ seed: Seed, from origin: SeedOrigin, knownResult: (HostPort) -> SeedOutcome.Result? = { _ in nil }
+    _ seed: Seed, from origin: SeedOrigin, knownResult: (HostPort) -> DialResult? = { _ in nil }
   ) {
     guard let local, let port = seed.port ?? local.joinPort else {
       if portless[seed] != nil || hasRoom {
@@ -138,8 +146,11 @@ struct SeedQueue: Sendable {
 
   /// Queues a seed that has already failed in this search. A second failure does not change the results of its entries.
   mutating func addAgain(_ seed: Seed, from origins: [SeedOrigin]) {
-    records[seed.endpoint] = Record(seed: seed, origins: origins, isAtOwnPort: false)
-    repeated.insert(seed.endpoint)
+    let earlierState = records[seed.endpoint]?.state
+    // Another entry may have found the seed since.
+    if earlierState?.isFinished == false { return }
+    records[seed.endpoint] = Record(
+      seed: seed, origins: origins, isAtOwnPort: false, repeatedFor: origins, earlierState: earlierState)
     order.enqueue(seed.endpoint)
   }
 
@@ -193,6 +204,11 @@ struct SeedQueue: Sendable {
     if let record = records[seed.endpoint], record.state == .dialing { record.origins } else { [] }
   }
 
+  /// Returns the origins that wait for the first result of a seed that is being dialed.
+  func waitingOrigins(of seed: Seed) -> [SeedOrigin] {
+    origins(ofDialed: seed).filter { records[seed.endpoint]?.repeatedFor.contains($0) == false }
+  }
+
   /// Returns whether a seed is being dialed and has not been postponed before. A seed can be postponed only once.
   func mayPostpone(_ seed: Seed) -> Bool {
     records[seed.endpoint].map { $0.state == .dialing && $0.mayPostpone } ?? false
@@ -213,7 +229,7 @@ struct SeedQueue: Sendable {
   /// Returns true if the seed was queued.
   mutating func requeueIfNeeded(_ outcome: SeedOutcome) -> Bool {
     let lacksPeer = origins(ofDialed: outcome.seed).contains { isWanted($0, by: .ofEntriesWithoutPeer) }
-    guard outcome.result == .notNeeded, lacksPeer else { return false }
+    guard outcome.dialResult == .notNeeded, lacksPeer else { return false }
     records[outcome.seed.endpoint]?.state = .queued
     dialCount -= 1
     order.enqueue(outcome.seed.endpoint)
@@ -225,8 +241,8 @@ struct SeedQueue: Sendable {
     let endpoint = outcome.seed.endpoint
     guard let record = records[endpoint], record.state == .dialing else { return [] }
     dialCount -= 1
-    finish(endpoint, actualResult(outcome.result, of: record.seed))
-    if case .joined(let name) = outcome.result {
+    finish(endpoint, actualResult(outcome.dialResult, of: record.seed))
+    if case .joined(let name) = outcome.dialResult {
       peers.append(AttemptReport.Peer(name: name, endpoint: endpoint))
       results.recordPeer(of: record.origins)
     }
@@ -238,19 +254,20 @@ struct SeedQueue: Sendable {
   mutating func forgetPeer(of origin: SeedOrigin) { results.forgetPeer(of: origin) }
 
   /// Returns `thisNode` if a seed that stands for this node refused the connection, and `result` otherwise.
-  private func actualResult(_ result: SeedOutcome.Result, of seed: Seed) -> SeedOutcome.Result {
+  private func actualResult(_ result: DialResult, of seed: Seed) -> DialResult {
     guard result == .refused, let local else { return result }
     return local.addresses.isMeant(by: seed, hostName: local.hostName) ? .thisNode : result
   }
 
-  private mutating func finish(_ endpoint: HostPort, _ result: SeedOutcome.Result) {
+  private mutating func finish(_ endpoint: HostPort, _ result: DialResult) {
     guard let record = records[endpoint] else { return }
     records[endpoint]?.state = .finished(result)
+    records[endpoint]?.earlierState = nil
     for origin in record.origins { count(result, of: record, for: origin) }
   }
 
-  private mutating func count(_ result: SeedOutcome.Result, of record: Record, for origin: SeedOrigin) {
-    if !repeated.contains(record.seed.endpoint) {
+  private mutating func count(_ result: DialResult, of record: Record, for origin: SeedOrigin) {
+    if !record.repeatedFor.contains(origin) {
       results.close(result, of: record.seed.endpoint, isAtOwnPort: record.isAtOwnPort, for: origin)
     } else if result.isJoined {
       results.replaceFailuresWithJoin(for: origin)
@@ -273,11 +290,16 @@ struct SeedQueue: Sendable {
     for endpoint in order.removePostponed() { finish(endpoint, .notNeeded) }
   }
 
-  /// Begins a new search. Keeps only the seeds that have no result yet.
-  mutating func beginSearch() {
-    removeFinishedSeeds()
-    repeated = []
-    results.beginSearch(withOpen: records.values.flatMap(\.origins))
+  /// Begins a new search for some origins. Of their seeds, it keeps only those that have no result yet.
+  mutating func restart(where isRestarted: (SeedOrigin) -> Bool) {
+    peers = []
+    leftOut = 0
+    records = records.filter { !$0.value.state.isFinished || !$0.value.origins.contains(where: isRestarted) }
+    for (endpoint, record) in records where record.repeatedFor.contains(where: isRestarted) {
+      records[endpoint]?.repeatedFor.removeAll(where: isRestarted)
+      records[endpoint]?.earlierState = nil
+    }
+    results.restart(where: isRestarted, withOpen: records.values.filter { !$0.state.isFinished }.flatMap(\.origins))
   }
 
   /// Removes the finished seeds, and resets the count of seeds that exceeded `seedLimit`. Keeps the results of each

@@ -19,7 +19,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
   private var queue: SeedQueue = .init()
   private var down: DownSeeds<Instant>
   private var blocked: BlockedSeeds<Instant> = .init()
-  private var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
+  private var recentResults: [HostPort: (until: Instant, result: DialResult)] = [:]
   /// The addresses of the live members, which a rejoin check does not dial.
   private var members: TreeSet<HostPort> = []
   private var gatherEnd: Instant?
@@ -60,7 +60,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
 
   /// Dials the postponed seeds once all other seeds have answered, or once the maximum wait for those answers is over.
   mutating func settle(for goal: SearchGoal, expectsSeeds: Bool, at now: Instant) -> [RetryJoinAction] {
-    if goal == .nothing || goal == .attempt { down.stopProbes() }
+    if goal == .nothing || goal == .attempt && !down.probesDuringAttempts { down.stopProbes() }
     guard let patience = queue.patience, let end = postponedAt?.advanced(by: patience) else {
       postponedAt = nil
       patienceEnd = nil
@@ -75,24 +75,35 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
 
   // MARK: - Beginning and end of a search
 
-  /// Begins an attempt. Keeps only the queued seeds that come from `entries`, whose lookups are still running. The
-  /// other queued seeds may be out of date.
-  mutating func beginAttempt(keepingSeedsOf entries: Set<Int>, at now: Instant) {
-    down.reset()
-    queue.removeUndialedSeeds(except: .ofEntries(entries))
-    queue.beginSearch()
+  /// Begins an attempt. Drops the queued seeds, which may be out of date, except those of the given entries.
+  ///
+  /// - Parameters:
+  ///   - running: the entries whose lookups are still running.
+  ///   - skipped: the entries that the attempt does not look up. Their results stay.
+  ///   - probes: whether seeds are also probed during the attempt, which another entry may make long.
+  mutating func beginAttempt(running: Set<Int>, skipping skipped: Set<Int>, probes: Bool, at now: Instant) {
+    down.probesDuringAttempts = probes
+    queue.removeUndialedSeeds(except: .ofEntries(running.union(skipped)))
+    down.reset { !$0.isEntry(in: skipped) }
+    queue.restart { !$0.isEntry(in: skipped) }
     gather(at: now)
+  }
+
+  /// Forgets the results of some entries, so that their next lookup dials their seeds again.
+  mutating func restart(_ entries: Set<Int>) {
+    down.reset { $0.isEntry(in: entries) }
+    queue.restart { $0.isEntry(in: entries) }
   }
 
   mutating func beginWithoutLookups() {
     down.reset()
-    queue.beginSearch()
+    queue.restart { _ in true }
   }
 
   mutating func beginCheck(probingUntil end: Instant?, at now: Instant) {
     down.reset(probingUntil: end)
     recentResults = recentResults.filter { now < $0.value.until }
-    queue.beginSearch()
+    queue.restart { _ in true }
   }
 
   mutating func skipCheck() { down.reset() }
@@ -119,13 +130,13 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     return queue.patience != nil
   }
 
-  /// Adds the results of the seeds to `report`, and removes the finished seeds.
-  mutating func complete(_ report: inout AttemptReport, of entries: [LoopEntry]) {
+  /// Adds the results of the seeds to `report`, and removes the finished seeds unless `keepsResults` is true.
+  mutating func complete(_ report: inout AttemptReport, of entries: [LoopEntry], keepsResults: Bool) {
     report.peers = queue.peers
     report.seeds = counts
     report.hasOtherCluster = hasOtherCluster
     report.assumedPort = queue.assumedPort(among: entries)
-    queue.removeFinishedSeeds()
+    if !keepsResults { queue.removeFinishedSeeds() }
   }
 
   /// Forgets the seeds after a reload. Keeps only the blocked seeds that will be dialed again and whose origin still
@@ -171,7 +182,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
 
   /// Returns a function that gives the known result for an address, so that a rejoin check need not dial it. Results
   /// are known for live members and for recently dialed seeds.
-  private func knownResult(for goal: SearchGoal) -> (HostPort) -> SeedOutcome.Result? {
+  private func knownResult(for goal: SearchGoal) -> (HostPort) -> DialResult? {
     guard case .rejoinCheck = goal else { return { _ in nil } }
     return { [members, recentResults] in members.contains($0) ? .joined(name: nil) : recentResults[$0]?.result }
   }
@@ -212,8 +223,8 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
   /// Stores the result of a dial, so that rejoin checks before `end` can reuse it. Does not store a result that may
   /// change soon.
   mutating func keepResult(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, until end: Instant) {
-    if case .failed = outcome.result, verdict?.obstacle != nil { return }
-    if outcome.result != .notNeeded { recentResults[outcome.seed.endpoint] = (end, outcome.result) }
+    if case .failed = outcome.dialResult, verdict?.obstacle != nil { return }
+    if outcome.dialResult != .notNeeded { recentResults[outcome.seed.endpoint] = (end, outcome.dialResult) }
   }
 
   mutating func finishDial(
@@ -223,7 +234,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     let lackedPeer = queue.origins(ofDialed: outcome.seed).contains { queue.isWanted($0, by: .ofEntriesWithoutPeer) }
     let origins = queue.finish(outcome)
     if verdict?.obstacle == nil { down.add(outcome, from: origins, for: goal, at: now, using: &random) }
-    if outcome.result.isJoined, goal.isJoined, lackedPeer { queue.removeUndialedSeeds(except: goal.wantedSeeds) }
+    if outcome.dialResult.isJoined, goal.isJoined, lackedPeer { queue.removeUndialedSeeds(except: goal.wantedSeeds) }
     return updateBlock(outcome, verdict, from: origins, for: goal, at: now)
   }
 
@@ -243,8 +254,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     let endpoint = outcome.seed.endpoint
     let wasRedial = origins.isEmpty && blocked[outcome.seed]?.redial != nil
     let isNew = blocked.record(outcome, verdict, from: origins, at: now)
-    let text = "\(endpoint): \(outcome.result.explanation)"
-    switch outcome.result {
+    switch outcome.dialResult {
     case .joined(let name) where wasRedial:
       let peer = AttemptReport.Peer(name: name, endpoint: endpoint)
       if !goal.isJoined { queue.add(peer) }
@@ -254,11 +264,11 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     case .otherCluster where members.contains(endpoint):
       blocked.forgetOtherClusters { $0 == endpoint }
       return []
-    case .otherCluster where wasRedial: return [.warn("awaited seed failed | \(text)")]
-    // Warn only if this node has joined. The report of a failed attempt is already logged as a warning, but the report
-    // of a rejoin check is not.
-    case .otherCluster: return isNew && goal.isJoined ? [.warn("other cluster found | \(text)")] : []
-    default: return isNew ? [.warn("waiting for a seed | \(text)")] : []
+    case .otherCluster(let fault) where wasRedial: return [.warn(.awaitedSeedFailed(endpoint, fault))]
+    // Warn only if this node has joined. A failed attempt logs the causes of its seeds, but a rejoin check does not.
+    case .otherCluster(let fault): return isNew && goal.isJoined ? [.warn(.otherCluster(endpoint, fault))] : []
+    case .failed(let fault) where isNew: return [.warn(.blockedSeed(endpoint, fault))]
+    default: return []
     }
   }
 
@@ -281,7 +291,7 @@ extension Seeds {
   var isDialing: Bool { queue.isDialing || blocked.isDialing }
   var dialed: Set<Seed> { Set(queue.dialedSeeds + blocked.dialedSeeds) }
   var counts: SeedCounts { queue.counts }
-  var countsOfEntries: SeedCounts { queue.counts { $0 != .savedPeers } }
+  var countsOfEntries: [SeedCounts] { queue.countsOfEntries }
   var hasOtherCluster: Bool { queue.hasOtherCluster }
   var hasFoundThisNode: Bool { queue.hasFoundThisNode }
   var hasRedials: Bool { blocked.hasRedials }
@@ -292,6 +302,9 @@ extension Seeds {
   func faults(at now: Instant, lifetime: Duration) -> [Finding] { blocked.faults(at: now, lifetime: lifetime) }
   func result(of entry: Int) -> SeedCounts? { queue.result(of: .entry(entry)) }
   func wantsSeeds(of entry: Int, for goal: SearchGoal) -> Bool { queue.isWanted(.entry(entry), by: goal.wantedSeeds) }
+  func hasUnfinishedSeeds(of entry: Int) -> Bool { queue.hasUnfinishedSeeds(of: .entry(entry)) }
+  func waitingOrigins(of seed: Seed) -> [SeedOrigin] { queue.waitingOrigins(of: seed) }
+  func assumedPort(among entries: [LoopEntry]) -> AssumedPort? { queue.assumedPort(among: entries) }
   func isInSearch(_ endpoint: HostPort) -> Bool { queue.contains(endpoint) }
 
   func isMember(_ address: HostPort) -> Bool {

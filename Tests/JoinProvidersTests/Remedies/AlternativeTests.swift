@@ -3,19 +3,19 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("A lookup records the defaults that have decided its result")
-struct UsedDefaultTests {
+@Suite("A lookup records what its defaults have passed over")
+struct AlternativeTests {
   // MARK: - The endpoint
 
   @Test(
     "A failure at the endpoint from the catalog names the others",
     arguments: [
       (
-        "region=R1", ["catalog", "interface=internal gives https://internal.r1.nova.example"],
+        "region=R1", ["interface=internal gives https://internal.r1.nova.example"],
         ["region=", "compute_endpoint="]
       ),
-      ("interface=public", ["catalog", "region=R2 gives https://public.r2.nova.example"], ["interface="]),
-      ("compute_endpoint=https://nova.example/v2.1", [], ["by default"]),
+      ("interface=public", ["region=R2 gives https://public.r2.nova.example"], ["interface="]),
+      ("compute_endpoint=https://nova.example/v2.1", [], ["default"]),
     ])
   func catalog(options: String, named: [String], absent: [String]) async throws {
     let transport = ScriptedTransport { request throws(HTTPTransportError) in
@@ -57,21 +57,20 @@ struct UsedDefaultTests {
   func otherRegions(options: String) async throws {
     let transport = FakeOpenStack.transport(servers: FakeOpenStack.servers([]))
     let report = try await ProviderLookup().report("\(FakeOpenStack.entry) \(options)", transport)
-    let advice = "; by default, only region R1 is searched: region=R2 gives https://public.r2.nova.example"
+    let advice = "; instead of the default, region=R2 gives https://public.r2.nova.example"
     #expect(report.summary.hasSuffix(advice) == options.isEmpty, "\(report.summary)")
   }
 
   @Test(
-    "The region of an instance is a default, and that of a variable is named in the result",
+    "The region of a variable is named in the result",
     arguments: [
-      ("", [:], true, false), ("", ["AWS_REGION": "eu-west-1"], false, true),
-      ("region=eu-west-1", ["AWS_REGION": "eu-west-2"], false, false), ("regions=eu-west-1", [:], false, false),
-    ] as [(String, [String: String], Bool, Bool)])
-  func awsRegion(options: String, variables: [String: String], isDefault: Bool, isNarrowed: Bool) async throws {
+      ("", [:], false), ("", ["AWS_REGION": "eu-west-1"], true),
+      ("region=eu-west-1", ["AWS_REGION": "eu-west-2"], false),
+    ] as [(String, [String: String], Bool)])
+  func awsRegion(options: String, variables: [String: String], isNarrowed: Bool) async throws {
     let lookup = ProviderLookup(environment: Environment(variables))
     let report = try await lookup.report("provider=aws tag.dkron=server \(options)", FakeAWS.transport())
     #expect(report.found == 1)
-    #expect(report.defaults.advice(for: .noOtherNode).hasSuffix("is searched: regions= changes that") == isDefault)
     #expect(report.summary.hasSuffix("; narrowed by AWS_REGION)") == isNarrowed, "\(report.summary)")
   }
 
@@ -85,7 +84,8 @@ struct UsedDefaultTests {
       <ipv6Address>2001:db8::5</ipv6Address></item></instancesSet></item></reservationSet></DescribeInstancesResponse>
       """
     let transport = FakeAWS.transport(ec2: { _ in .text(200, instance) })
-    let advice = try await ProviderLookup().report("provider=aws filter.a=b", transport).defaults.advice(for: .noAnswer)
+    let advice = try await ProviderLookup().report("provider=aws filter.a=b", transport).alternatives.advice(
+      for: .noAnswer)
     #expect(advice.hasSuffix("addr_type=public_v4 gives 203.0.113.5, and addr_type=public_v6 gives 2001:db8::5"))
   }
 
@@ -93,7 +93,7 @@ struct UsedDefaultTests {
     "The family of a pod's address is a default, and outside the cluster, so is the pod itself",
     arguments: [
       (true, "", ["addr_type=private_v4 gives 10.42.0.5"]), (true, "addr_type=private_v4", []),
-      (false, "addr_type=private_v4", ["host_network=true gives 10.0.0.1"]),
+      (false, "addr_type=private_v4", ["host_network=true gives the address of the pod's host, 10.0.0.1"]),
       (false, "addr_type=private_v4 host_network=false", []), (false, "host_network=true", []),
     ])
   func pods(isInPod: Bool, options: String, alternatives: [String]) async throws {
@@ -104,9 +104,9 @@ struct UsedDefaultTests {
     let lookup = isInPod ? FakeKubernetes.lookupInPod : FakeKubernetes.lookup(user: "token: canary")
     let transport = ScriptedTransport(.text(200, #"{"items":[\#(pod)]}"#))
     let report = try await lookup.report("provider=k8s label_selector=app \(options)", transport)
-    let advice = report.defaults.advice(for: .noAnswer)
-    #expect(report.found == 1 && !report.summary.contains("by default"))
-    #expect(advice.split(separator: ": ").dropFirst().map(String.init) == alternatives, "\(advice)")
+    let advice = report.alternatives.advice(for: .noAnswer)
+    #expect(report.found == 1 && !report.summary.contains("default"))
+    #expect(advice.split(separator: "default, ").dropFirst().map(String.init) == alternatives, "\(advice)")
   }
 
   // MARK: - The place of the tag
@@ -121,9 +121,12 @@ struct UsedDefaultTests {
     "If no interface has the tag, the result says what has",
     arguments: [
       ("", [machine], [], "tag_on=vm gives the machine web-1"),
-      ("", [], [scaleSet], "replacing the tag with resource_group=jobs vm_scale_set=servers gives the one that has it"),
-      ("tag_on=vm", [], [scaleSet], "vm_scale_set=servers gives the one that has it"),
-      ("", [], [], "themselves; by default, uniform scale sets are not searched: vm_scale_set= changes that"),
+      (
+        "", [], [scaleSet],
+        "replacing the tag with resource_group=jobs vm_scale_set=servers gives the scale set with it"
+      ),
+      ("tag_on=vm", [], [scaleSet], "vm_scale_set=servers gives the scale set with it"),
+      ("", [], [], "on the resource group"),
     ] as [(String, [String], [String], String)])
   func tagPlace(options: String, machines: [String], scaleSets: [String], advice: String) async throws {
     let cloud = FakeAzure(lists: [
