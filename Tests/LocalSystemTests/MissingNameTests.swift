@@ -68,7 +68,7 @@ struct MissingNameTests {
       ("dkron.jobs.svc.cluster.local", Machine.pod, true), ("dkron.jobs", .pod, true), ("dkron", .pod, true),
       ("a.dkron.jobs", .pod, true), ("ec2.eu-west-9.amazonaws.com", .pod, false), ("dkron", .podOnHostNetwork, false),
       ("dkron.jobs.svc.cluster.local", .podInOtherDomain, false), ("dkron.jobs.svc", .server, false),
-      ("dkron.jobs.svc.cluster.local", .podOnHostNetwork, false),
+      ("dkron.jobs.svc.cluster.local", .podOnHostNetwork, true),
       ("jobs.svc.example.com", .pod, false), ("db.jobs.svc.example.com", .server, false),
     ])
   func readiness(name: String, machine: Machine, isSuspect: Bool) {

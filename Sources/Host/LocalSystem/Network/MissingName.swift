@@ -76,8 +76,10 @@ extension MissingName {
       return serviceName == nil ? nil : "only the DNS of Kubernetes has such names, so run this in a pod"
     }
     guard serviceName != nil || labels.count <= 2 && !isAbsolute else { return nil }
+    // A complete name needs no search domain, so the DNS of the cluster may have been asked.
+    let readiness = serviceName?.domain.isEmpty == false ? "; a headless service needs publishNotReadyAddresses" : ""
     return "this pod has no search domain of the cluster: for a service, set its dnsPolicy to ClusterFirst, or with "
-      + "hostNetwork to ClusterFirstWithHostNet"
+      + "hostNetwork to ClusterFirstWithHostNet\(readiness)"
   }
 
   /// Returns the remedy in a pod; nil for a name outside its cluster.
