@@ -75,8 +75,9 @@ package enum DialResult: Sendable, Hashable {
   case notNeeded
   case refused
   case timedOut
-  case otherCluster(SeedFault)
-  case failed(SeedFault)
+  // A search keeps the results of up to 200,000 seeds, so the large faults are stored elsewhere.
+  indirect case otherCluster(SeedFault)
+  indirect case failed(SeedFault)
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
 

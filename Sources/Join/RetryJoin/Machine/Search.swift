@@ -299,7 +299,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     if case .rejoinCheck(let lifetime?) = goal {
       seeds.keepResult(outcome, verdict, until: startedAt.advanced(by: lifetime))
     }
-    let origins = seeds.waitingOrigins(of: outcome.seed)
+    let origins = schedules.isEnabled ? seeds.waitingOrigins(of: outcome.seed) : []
     let actions = seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
     for case .entry(let index) in origins { advanceSchedule(of: index, for: goal, at: now) }
     return Self.warnOfFollowing(exchange) + actions

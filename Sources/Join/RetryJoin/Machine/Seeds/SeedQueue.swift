@@ -23,10 +23,6 @@ struct SeedQueue: Sendable {
     let isAtOwnPort: Bool
     var state: State = .queued
     var mayPostpone: Bool = true
-    /// The origins for which the seed has already failed in their search, and that `addAgain` dials it for once more.
-    var repeatedFor: [SeedOrigin] = []
-    /// The failure that counts while the seed is dialed once more.
-    var earlierState: State?
   }
 
   /// The default for the maximum number of concurrent dials.
@@ -40,6 +36,9 @@ struct SeedQueue: Sendable {
   /// The seeds that cannot be queued yet, because `local` or the join port is still unknown.
   private var portless: [Seed: Set<SeedOrigin>] = [:]
   private var order: DialOrder = .init()
+  /// The seeds that `addAgain` has queued for a second dial: the origins for which each has already failed, and that
+  /// failure, which counts until the dial has ended.
+  private var repeated: [HostPort: (origins: [SeedOrigin], earlier: State?)] = [:]
   private var dialCount: Int = 0
   private var leftOut: Int = 0
   /// The members that were joined through the finished seeds.
@@ -91,7 +90,7 @@ struct SeedQueue: Sendable {
     counts.withoutPort = portless.values.count { $0.contains(where: isCounted) }
     counts.leftOut = leftOut
     for (endpoint, record) in records where record.origins.contains(where: isCounted) {
-      switch record.earlierState ?? record.state {
+      switch repeated[endpoint]?.earlier ?? record.state {
       case .queued, .dialing, .postponed: counts.open += 1
       case .finished(let result): counts.count(result, of: endpoint)
       }
@@ -146,11 +145,11 @@ struct SeedQueue: Sendable {
 
   /// Queues a seed that has already failed in this search. A second failure does not change the results of its entries.
   mutating func addAgain(_ seed: Seed, from origins: [SeedOrigin]) {
-    let earlierState = records[seed.endpoint]?.state
+    let earlier = records[seed.endpoint]?.state
     // Another entry may have found the seed since.
-    if earlierState?.isFinished == false { return }
-    records[seed.endpoint] = Record(
-      seed: seed, origins: origins, isAtOwnPort: false, repeatedFor: origins, earlierState: earlierState)
+    if earlier?.isFinished == false { return }
+    records[seed.endpoint] = Record(seed: seed, origins: origins, isAtOwnPort: false)
+    repeated[seed.endpoint] = (origins, earlier)
     order.enqueue(seed.endpoint)
   }
 
@@ -206,7 +205,7 @@ struct SeedQueue: Sendable {
 
   /// Returns the origins that wait for the first result of a seed that is being dialed.
   func waitingOrigins(of seed: Seed) -> [SeedOrigin] {
-    origins(ofDialed: seed).filter { records[seed.endpoint]?.repeatedFor.contains($0) == false }
+    origins(ofDialed: seed).filter { repeated[seed.endpoint]?.origins.contains($0) != true }
   }
 
   /// Returns whether a seed is being dialed and has not been postponed before. A seed can be postponed only once.
@@ -262,12 +261,12 @@ struct SeedQueue: Sendable {
   private mutating func finish(_ endpoint: HostPort, _ result: DialResult) {
     guard let record = records[endpoint] else { return }
     records[endpoint]?.state = .finished(result)
-    records[endpoint]?.earlierState = nil
     for origin in record.origins { count(result, of: record, for: origin) }
+    repeated[endpoint] = nil
   }
 
   private mutating func count(_ result: DialResult, of record: Record, for origin: SeedOrigin) {
-    if !record.repeatedFor.contains(origin) {
+    if repeated[record.seed.endpoint]?.origins.contains(origin) != true {
       results.close(result, of: record.seed.endpoint, isAtOwnPort: record.isAtOwnPort, for: origin)
     } else if result.isJoined {
       results.replaceFailuresWithJoin(for: origin)
@@ -295,9 +294,8 @@ struct SeedQueue: Sendable {
     peers = []
     leftOut = 0
     records = records.filter { !$0.value.state.isFinished || !$0.value.origins.contains(where: isRestarted) }
-    for (endpoint, record) in records where record.repeatedFor.contains(where: isRestarted) {
-      records[endpoint]?.repeatedFor.removeAll(where: isRestarted)
-      records[endpoint]?.earlierState = nil
+    for (endpoint, redial) in repeated where redial.origins.contains(where: isRestarted) {
+      repeated[endpoint] = (redial.origins.filter { !isRestarted($0) }, nil)
     }
     results.restart(where: isRestarted, withOpen: records.values.filter { !$0.state.isFinished }.flatMap(\.origins))
   }
