@@ -49,7 +49,7 @@ struct AttemptLog {
   private mutating func verdict(for report: AttemptReport) -> RepeatFilter.Verdict {
     switch report.conclusion {
     case .rejoinChecked: report.peers.isEmpty ? .silent : .full
-    // Such a report can come between two identical reports. It has its own filter, so that those still count as repeats.
+    // Such a report can come between two identical ones. It has its own filter, so that those still count as repeats.
     case .finishedLate: lateRepeats.verdict(for: report)
     case .joined, .alone, .failed: repeats.verdict(for: report)
     }

@@ -14,7 +14,7 @@ extension JoinStatus {
   /// The results of the seeds, if the lines of the entries do not show them: saved peers, or seeds without a port.
   package var seedLine: String? { !seeds.isEmpty && entries.allSatisfy { $0.seeds == nil } ? "seeds: \(seeds)" : nil }
 
-  /// The results of the entries that no finding names, at most 41 lines. Many entries with the same result share a line.
+  /// The results of the entries that no finding names, at most 41 lines. Many with the same result share a line.
   package var entryLines: [(text: String, hasFailed: Bool)] {
     let named = diagnosis.namedSubjects
     let groups = Dictionary(grouping: entries.indices.filter { !named.contains(entries[$0].entry.excerpt()) }) {
