@@ -26,6 +26,7 @@ let clouds: TargetDependencyCondition? = .when(traits: ["Clouds"])
 
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
+let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2", condition: clouds)
 let nioHTTPTypes: Target.Dependency = .product(name: "NIOHTTPTypes", package: "swift-nio-extras", condition: clouds)
@@ -197,6 +198,7 @@ let package = Package(
       [
         "AgentConfiguration", "DkronAgent", "GossipCore", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
         "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin", lifecycle, logging,
+        nioCore, nioEmbedded,
       ],
       fixtures: true),
     tests(

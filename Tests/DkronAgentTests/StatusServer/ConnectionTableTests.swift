@@ -1,3 +1,5 @@
+import NIOCore
+import NIOEmbedded
 import Testing
 
 @testable import DkronAgent
@@ -12,5 +14,27 @@ struct ConnectionTableTests {
     streams.removeLast()
     #expect(ConnectionTable.Stream(in: table) != nil)
     withExtendedLifetime(streams) {}
+  }
+
+  @Test("A client that closes only its own side gets one more second for its response")
+  func halfClose() throws {
+    let table = ConnectionTable(limit: 8)
+    let channel = EmbeddedChannel(handler: IdleConnectionHandler(table: table))
+    channel.embeddedEventLoop.advanceTime(by: .seconds(5))
+    #expect(table.hasClient(channel))
+    channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
+    channel.embeddedEventLoop.advanceTime(by: .milliseconds(999))
+    #expect(table.hasClient(channel))
+    channel.embeddedEventLoop.advanceTime(by: .milliseconds(1))
+    #expect(!table.hasClient(channel))
+    _ = try channel.finish()
+  }
+
+  @Test("A closed connection has no client")
+  func closed() throws {
+    let table = ConnectionTable(limit: 8)
+    let channel = EmbeddedChannel(handler: IdleConnectionHandler(table: table))
+    _ = try channel.finish()
+    #expect(!table.hasClient(channel))
   }
 }

@@ -1,35 +1,16 @@
 import Glibc
 import JoinDrivers
-import JoinMembership
 import JoinTestKit
-import Logging
 import Testing
 
 @testable import DkronAgent
 
 @Suite("Errors if the status server cannot listen", .realTime)
 struct ListenErrorTests {
-  private struct EmptySource: StatusSource {
-    func members() async throws -> [MemberStatus] { [] }
-    func forceLeave(_ name: String, prune: Bool) async throws {}
-    func leave() async throws {}
-    func changeKeys(_ request: KeyRequest) async throws -> KeyResponse { KeyResponse(members: []) }
-    func logLines(from level: String?) throws -> LogFeed.Subscription { LogFeed().subscribe(from: .info) }
-    func join(_ request: JoinRequest) async throws -> JoinResponse {
-      JoinResponse(node: "a", entries: [], warnings: [])
-    }
-    func joinStatus() async -> JoinStatus {
-      JoinStatus(
-        node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [],
-        diagnosis: Diagnosis([], calmHeadline: ""))
-    }
-    func diagnose(_ request: DoctorRequest) -> any Encodable & Sendable { "" }
-    func replacesDkronServer() -> Bool { false }
-    func metrics() async -> [MetricFamily] { [] }
-  }
-
   private func failure(_ address: StatusServer.Address) async -> SocketFailure? {
-    await #expect(throws: SocketFailure.self) { try await StatusServer(address: address, source: EmptySource()).run() }
+    await #expect(throws: SocketFailure.self) {
+      try await StatusServer(address: address, source: FakeStatusSource()).run()
+    }
   }
 
   @Test("The error for a port that is in use says to use another port")

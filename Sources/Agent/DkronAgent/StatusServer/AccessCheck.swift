@@ -5,6 +5,8 @@ internal import NIOCore
 /// The context of a request, with the addresses of its connection.
 struct StatusContext: RequestContext {
   var coreContext: CoreRequestContextStorage
+  /// The connection.
+  let channel: any Channel
   /// The caller's address; nil for a Unix socket.
   let caller: IPAddress?
   /// The address that the caller has connected to; nil for a Unix socket.
@@ -14,6 +16,7 @@ struct StatusContext: RequestContext {
 
   init(source: ApplicationRequestContextSource) {
     coreContext = .init(source: source)
+    channel = source.channel
     let (local, remote) = (source.channel.localAddress, source.channel.remoteAddress)
     caller = remote?.ipAddress.flatMap { IPAddress($0) }
     localAddress = local?.ipAddress.flatMap { IPAddress($0) }

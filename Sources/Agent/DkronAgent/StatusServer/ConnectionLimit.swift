@@ -25,26 +25,47 @@ final class ConnectionTable: Sendable {
     deinit { table.streamCount.withLock { $0 -= 1 } }
   }
 
+  private struct Connection {
+    let channel: any Channel
+    /// When the client closed its side; nil while it is open.
+    var endOfInput: NIODeadline?
+  }
+
+  /// How long a client that has closed its side may still wait for a response. Some tools, such as socat, close it
+  /// right after their request. A server cannot tell them from a client that has gone away.
+  static let halfCloseTimeout: TimeAmount = .seconds(1)
+
   let limit: Int
   private let streamCount = Mutex(0)
-  private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
+  private let connections: Mutex<[ObjectIdentifier: Connection]> = .init([:])
 
   init(limit: Int) {
     self.limit = limit
   }
 
-  fileprivate var count: Int { channels.withLock { $0.count } }
+  /// Returns whether the client of a connection may still wait for a response.
+  func hasClient(_ channel: any Channel) -> Bool {
+    guard let connection = connections.withLock({ $0[ObjectIdentifier(channel)] }) else { return false }
+    return connection.endOfInput.map { channel.eventLoop.now < $0 + Self.halfCloseTimeout } ?? true
+  }
+
+  fileprivate var count: Int { connections.withLock { $0.count } }
 
   fileprivate func add(_ channel: any Channel) {
-    let crowd = channels.withLock { channels in
-      channels[ObjectIdentifier(channel)] = channel
-      return channels.count >= limit ? Array(channels.values) : []
+    let crowd = connections.withLock { connections in
+      connections[ObjectIdentifier(channel)] = Connection(channel: channel)
+      return connections.count >= limit ? connections.values.map(\.channel) : []
     }
     for channel in crowd { channel.pipeline.fireUserInboundEventTriggered(FullEvent()) }
   }
 
+  fileprivate func noteEndOfInput(of channel: any Channel) {
+    let now = channel.eventLoop.now
+    connections.withLock { $0[ObjectIdentifier(channel)]?.endOfInput = now }
+  }
+
   fileprivate func remove(_ channel: any Channel) {
-    channels.withLock { $0[ObjectIdentifier(channel)] = nil }
+    connections.withLock { $0[ObjectIdentifier(channel)] = nil }
   }
 }
 
@@ -103,6 +124,7 @@ final class IdleConnectionHandler: ChannelDuplexHandler, RemovableChannelHandler
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if case ChannelEvent.inputClosed = event { table.noteEndOfInput(of: context.channel) }
     guard event is ConnectionTable.FullEvent else { return context.fireUserInboundEventTriggered(event) }
     check(context)
   }

@@ -4,7 +4,6 @@ internal import Hummingbird
 internal import HummingbirdCore
 internal import JoinDiscovery
 internal import JoinDrivers
-internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
@@ -181,45 +180,21 @@ struct StatusServer: Sendable {
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
     router.get("v1/join") { [source] _, _ in try Self.json(await source.joinStatus()) }
-    router.get("v1/members") { [source] _, _ in
-      let members = try await Self.members(of: source)
-      var response = try Self.json(members)
-      if let name = HTTPFields.Element.Name("X-Total-Count") { response.headers[name] = "\(members.count)" }
-      return response
-    }
-    router.get("v1/sd") { [source] request, context in
-      let text = request.uri.queryParameters["port"]
-      guard let port = text.map({ UInt16($0) }) ?? context.localPort.flatMap(UInt16.init), port > 0 else {
-        throw HTTPError(.badRequest, message: "invalid or missing port; add ?port=9100, for example")
-      }
-      // After an error, Prometheus keeps the last list. So it still monitors all members if this node is cut off.
-      guard await source.joinStatus().isReady else {
-        let message = "this node is not ready; \(SuggestedCommand.text("join-status")) shows the cause"
-        throw HTTPError(.serviceUnavailable, message: message)
-      }
-      // With failed members, Prometheus notices that their programs do not answer.
-      let isComplete = request.uri.queryParameters["failed"] == "true"
-      let members = try await Self.members(of: source).map(\.member).filter {
-        $0.status == .alive || isComplete && $0.status == .failed
-      }
-      return try Self.json(members.map { TargetGroup($0, port: port) })
-    }
-  }
-
-  private static func members(of source: any StatusSource) async throws -> [MemberStatus] {
-    do {
-      return try await source.members()
-    } catch let error as MembershipError {
-      throw HTTPError(.serviceUnavailable, message: error.description)
-    }
+    addMemberLists(to: router)
   }
 
   static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
+    response(json: ByteBuffer(string: try jsonText(value)), status: status)
+  }
+
+  static func jsonText(_ value: some Encodable) throws -> String {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    let body = String(decoding: try encoder.encode(value), as: UTF8.self).escapingControlsInJSON
-    return Response(
-      status: status, headers: [.contentType: "application/json"], body: .init(byteBuffer: ByteBuffer(string: body)))
+    return String(decoding: try encoder.encode(value), as: UTF8.self).escapingControlsInJSON
+  }
+
+  static func response(json: ByteBuffer, status: HTTPResponse.Status = .ok) -> Response {
+    Response(status: status, headers: [.contentType: "application/json"], body: .init(byteBuffer: json))
   }
 }
 

@@ -25,7 +25,9 @@ struct APIPageTests {
   @Test("The page has the routes that the server declares, with their callers and query parameters")
   func routes() throws {
     // The function that adds a route determines who may call it.
-    let restricted: [Substring: Route.Access] = ["addClusterPages": .allowed, "addCommands": .socket]
+    let restricted: [Substring: Route.Access] = [
+      "addClusterPages": .allowed, "addMemberLists": .allowed, "addCommands": .socket,
+    ]
     var declared: Set<String> = []
     for function in try Self.sources(in: "Agent/DkronAgent/StatusServer").flatMap({ $0.split(separator: " func ") }) {
       let access = restricted[function.prefix { $0 != "(" }] ?? .anyone

@@ -2,10 +2,10 @@ internal import JoinCryptography
 package import JoinMembership
 
 /// A member in the response to `GET /v1/members`: the JSON keys of Dkron, and the latency if it is known.
-package struct MemberStatus: Encodable, Sendable {
+package struct MemberStatus: Encodable, Sendable, Equatable {
   /// A network coordinate in milliseconds. The distance between two positions, plus both heights, is the estimated
   /// round trip.
-  struct Coordinate: Encodable, Sendable {
+  struct Coordinate: Encodable, Sendable, Equatable {
     private let position: [Double]
     private let height: Double
 
