@@ -6,8 +6,12 @@ import Testing
 @testable import dkron
 
 /// A command with the flags of `dkron agent` for its settings, and with `--config`.
-private struct FlagsCommand: ParsableCommand {
-  @OptionGroup var flags: AgentFlags
+private struct FlagsCommand: ParsableCommand, AgentFlags {
+  @OptionGroup(title: JoinSection.title) var join: SettingFlags<JoinSection>
+  @OptionGroup(title: NodeSection.title) var node: SettingFlags<NodeSection>
+  @OptionGroup(title: MembershipSection.title) var membership: SettingFlags<MembershipSection>
+  @OptionGroup(title: OutputSection.title) var output: SettingFlags<OutputSection>
+  @Option(name: .customLong(GoFlagSyntax.unusedFlag), parsing: .singleValue, help: .private) var unused: [String] = []
   @OptionGroup var file: ConfigFileOption
 }
 
@@ -99,13 +103,13 @@ struct AgentFlagsTests {
   func values(_ key: String) throws {
     let setting = try #require(Settings.named(key))
     let arguments = GoFlagSyntax.normalize(["-\(setting.flag)=one", "--\(setting.flag)=two, three"])
-    let values = try FlagsCommand.parse(arguments).flags.values
+    let values = try FlagsCommand.parse(arguments).flagValues
     #expect(values == [FlagValue(key, setting.isRepeatable ? ["one", "two, three"] : ["two, three"])])
   }
 
   @Test("Without flags, there are no values")
   func noFlags() throws {
-    #expect(try FlagsCommand.parse([]).flags.values.isEmpty)
+    #expect(try FlagsCommand.parse([]).flagValues.isEmpty)
   }
 
   @Test("Several entries and tags are read in their order")
@@ -115,7 +119,7 @@ struct AgentFlagsTests {
       "-tag=c=d",
     ]
     #expect(
-      try FlagsCommand.parse(GoFlagSyntax.normalize(arguments)).flags.values == [
+      try FlagsCommand.parse(GoFlagSyntax.normalize(arguments)).flagValues == [
         FlagValue("retry-join", ["10.0.0.5", "provider=aws tag_key=dkron tag_value=server"]),
         FlagValue("tags", ["a=b", "c=d"]),
       ])

@@ -158,7 +158,7 @@ struct HelpExampleTests {
     switch command {
     case let agent as AgentCommand:
       #expect(agent.unexpected == [])
-      expectValid(flags: agent.flags.values)
+      expectValid(flags: agent.flagValues)
     case let members as Members: _ = try MemberFilter(members.selection)
     case let template as Template: try CommandEnvironment().checkSpelling([template.template])
     case let completion as Completion: #expect(CompletionShell(rawValue: completion.shell) != nil)

@@ -49,16 +49,27 @@ enum EmptyValue: Sendable {
 
 /// A section of `dkron agent --help`. Each section is a type, because ArgumentParser prints the flags of one type under
 /// one title.
-package protocol HelpSection: Sendable {}
+package protocol HelpSection: Sendable {
+  /// The heading in the help.
+  static var title: String { get }
+}
 
 /// The settings for joining the cluster.
-package enum JoinSection: HelpSection {}
+package enum JoinSection: HelpSection {
+  package static let title: String = "Joining"
+}
 
 /// The settings of this node, such as its name and its addresses.
-package enum NodeSection: HelpSection {}
+package enum NodeSection: HelpSection {
+  package static let title: String = "This node"
+}
 
 /// The settings for gossip, for a Serf agent and for a sidecar.
-package enum MembershipSection: HelpSection {}
+package enum MembershipSection: HelpSection {
+  package static let title: String = "Membership"
+}
 
 /// The settings for logs, files and metrics.
-package enum OutputSection: HelpSection {}
+package enum OutputSection: HelpSection {
+  package static let title: String = "Logs, files and metrics"
+}

@@ -5,7 +5,7 @@ import JoinDiscovery
 import JoinPrimitives
 import Logging
 
-struct AgentCommand: AsyncParsableCommand {
+struct AgentCommand: AsyncParsableCommand, AgentFlags {
   static let configuration = CommandConfiguration(
     commandName: "agent", abstract: "Run the agent, which joins this node to the cluster and keeps it there.",
     discussion: """
@@ -16,7 +16,11 @@ struct AgentCommand: AsyncParsableCommand {
 
   @OptionGroup var config: ConfigFileOption
   @Flag(help: "Print all settings with the origin of each value, and exit.") var printConfig = false
-  @OptionGroup var flags: AgentFlags
+  @OptionGroup(title: JoinSection.title) var join: SettingFlags<JoinSection>
+  @OptionGroup(title: NodeSection.title) var node: SettingFlags<NodeSection>
+  @OptionGroup(title: MembershipSection.title) var membership: SettingFlags<MembershipSection>
+  @OptionGroup(title: OutputSection.title) var output: SettingFlags<OutputSection>
+  @Option(name: .customLong(GoFlagSyntax.unusedFlag), parsing: .singleValue, help: .private) var unused: [String] = []
   /// Arguments that belong to no flag. ArgumentParser's own error for them does not suggest `--retry-join`.
   @Argument(help: .hidden) var unexpected: [String] = []
 
@@ -26,7 +30,7 @@ struct AgentCommand: AsyncParsableCommand {
     }
     let reloadSignals = await ReloadSignals()
     let environment = CommandEnvironment()
-    let load = { @Sendable [flags = flags.values, configFile = config.path] () async throws(CommandFailure) in
+    let load = { @Sendable [flags = flagValues, configFile = config.path] () async throws(CommandFailure) in
       try await environment.load(flags: flags, configFile: configFile)
     }
     let loaded = try await load()

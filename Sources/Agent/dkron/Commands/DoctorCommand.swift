@@ -1,7 +1,8 @@
+import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 
-struct DoctorCommand: AsyncParsableCommand {
+struct DoctorCommand: AsyncParsableCommand, AgentFlags {
   static let configuration = CommandConfiguration(
     commandName: "doctor", abstract: "Find out why a node does not join, or its cluster does not work.",
     discussion: """
@@ -14,12 +15,16 @@ struct DoctorCommand: AsyncParsableCommand {
 
   @OptionGroup var config: ConfigFileOption
   @Flag(help: "Print one JSON object, with all seeds.") var json: Bool = false
-  @OptionGroup var flags: AgentFlags
+  @OptionGroup(title: JoinSection.title) var join: SettingFlags<JoinSection>
+  @OptionGroup(title: NodeSection.title) var node: SettingFlags<NodeSection>
+  @OptionGroup(title: MembershipSection.title) var membership: SettingFlags<MembershipSection>
+  @OptionGroup(title: OutputSection.title) var output: SettingFlags<OutputSection>
+  @Option(name: .customLong(GoFlagSyntax.unusedFlag), parsing: .singleValue, help: .private) var unused: [String] = []
   @Argument(help: "Addresses, DNS names or cloud queries.", completion: .entry) var entries: [String] = []
 
   func run() async throws {
     let isTerminal: Bool = StandardError.isTerminal
-    let request = DoctorRequest(entries: entries, flags: flags.values, configFile: config.file)
+    let request = DoctorRequest(entries: entries, flags: flagValues, configFile: config.file)
     let run = DoctorRun(request) {
       if isTerminal { StandardError.write("\(DiscoverOutput.clearLine)\($0) …") }
     }

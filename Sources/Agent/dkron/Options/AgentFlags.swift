@@ -2,20 +2,23 @@ import AgentConfiguration
 import ArgumentParser
 import JoinPrimitives
 
-/// The flags of `dkron agent` for its settings.
+/// A command with the flags of `dkron agent` for its settings.
 ///
 /// All values are strings. `ConfigurationLoader` parses them, so that errors look the same for flags, variables and
-/// files.
-struct AgentFlags: ParsableArguments {
-  @OptionGroup(title: "Joining") var join: SettingFlags<JoinSection>
-  @OptionGroup(title: "This node") var node: SettingFlags<NodeSection>
-  @OptionGroup(title: "Membership") var membership: SettingFlags<MembershipSection>
-  @OptionGroup(title: "Logs, files and metrics") var output: SettingFlags<OutputSection>
+/// files. Each command declares the sections itself, because every further level of option groups makes ArgumentParser
+/// four times slower in a debug build.
+protocol AgentFlags {
+  var join: SettingFlags<JoinSection> { get }
+  var node: SettingFlags<NodeSection> { get }
+  var membership: SettingFlags<MembershipSection> { get }
+  var output: SettingFlags<OutputSection> { get }
   /// The names of all given flags that belong to Dkron's scheduler. `GoFlagSyntax` replaces them with this option.
-  @Option(name: .customLong(GoFlagSyntax.unusedFlag), parsing: .singleValue, help: .private) var unused: [String] = []
+  var unused: [String] { get }
+}
 
+extension AgentFlags {
   /// The values of all given flags.
-  var values: [FlagValue] {
+  var flagValues: [FlagValue] {
     let unused = unused.map { text in
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       return FlagValue(parts[0], Array(parts.dropFirst()))
@@ -46,18 +49,24 @@ struct SettingFlags<Section: HelpSection>: ParsableArguments, CustomReflectable 
   }
 
   var customMirror: Mirror {
-    let options = Settings.all(in: Section.self).map { setting -> Mirror.Child in
-      let name: NameSpecification = .customLong(setting.flag)
-      let help = ArgumentHelp(setting)
-      // A Boolean flag needs a value here, and `GoFlagSyntax` adds `=true` if it is missing. ArgumentParser supports
-      // optional values, but loses a value after `=` if another flag follows.
-      let option: Any =
-        setting.isRepeatable
-        ? Option<[String]>(
-          wrappedValue: [], name: name, parsing: .singleValue, help: help, completion: .values(of: setting))
-        : Option<String?>(name: name, help: help, completion: .values(of: setting))
-      return (label: setting.key, value: option)
+    let options = Settings.all(in: Section.self).compactMap { setting -> Mirror.Child? in
+      settingOptions[setting.key].map { (label: setting.key, value: $0) }
     }
     return Mirror(self, children: options)
   }
 }
+
+/// The option of each setting, by its key. ArgumentParser asks for the mirror many times.
+private let settingOptions: [String: any Sendable] = Dictionary(
+  uniqueKeysWithValues: Settings.all.map { setting -> (String, any Sendable) in
+    let name: NameSpecification = .customLong(setting.flag)
+    let help = ArgumentHelp(setting)
+    // A Boolean flag needs a value here, and `GoFlagSyntax` adds `=true` if it is missing. ArgumentParser supports
+    // optional values, but loses a value after `=` if another flag follows.
+    let option: any Sendable =
+      setting.isRepeatable
+      ? Option<[String]>(
+        wrappedValue: [], name: name, parsing: .singleValue, help: help, completion: .values(of: setting))
+      : Option<String?>(name: name, help: help, completion: .values(of: setting))
+    return (setting.key, option)
+  })
