@@ -24,7 +24,7 @@ enum Main {
     let arguments = GoFlagSyntax.normalize(Array(CommandLine.arguments.dropFirst()))
     let isAgent = arguments.first == AgentCommand._commandName
     ProcessUser.set(isAgent && !arguments.contains("--print-config") ? .agent : .command)
-    if isAgent { handleEarlySignals() }
+    if isAgent { handleEarlySignals() } else { keepFreedMemory() }
     do throws(CommandFailure) {
       try Runtime.start(command: arguments.first)
     } catch {
@@ -41,11 +41,13 @@ enum Main {
       } else {
         try command.run()
       }
+      // All output is written. The usual exit would let OpenSSL and libcurl free their tables first.
+      if !isAgent { ProcessEnd.end(with: .success) }
     } catch {
       // ArgumentParser returns its general code for errors that it does not know. Those are bugs in this program.
-      let parserCode = Dkron.exitCode(for: error)
-      let failure = error as? CommandFailure ?? (parserCode == .failure ? CommandFailure(unexpected: error) : nil)
-      let code = failure?.code.rawValue ?? parserCode.rawValue
+      let failure =
+        error as? CommandFailure ?? (Dkron.exitCode(for: error) == .failure ? CommandFailure(unexpected: error) : nil)
+      let code = failure?.code.rawValue ?? Dkron.exitCode(for: error).rawValue
       // Code 0 is a request for help or the version, which ArgumentParser prints to standard output.
       guard code != 0 else { Dkron.exit(withError: error) }
       let message: String
@@ -91,6 +93,13 @@ enum Main {
     var descriptor: Int32
     repeat { descriptor = open("/dev/null", O_RDONLY) } while STDIN_FILENO...STDERR_FILENO ~= descriptor
     close(descriptor)
+  }
+
+  /// Lets a command use the memory of one page of a list for the next. The C library would return it to the system each
+  /// time, which only an agent lives long enough to gain from.
+  private static func keepFreedMemory() {
+    mallopt(M_MMAP_THRESHOLD, 2 << 20)
+    mallopt(M_TRIM_THRESHOLD, 4 << 20)
   }
 
   /// Handles signals until the agent does so itself. Until then, there is nothing to reload and no cluster to leave.

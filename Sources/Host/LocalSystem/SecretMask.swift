@@ -36,7 +36,7 @@ package struct SecretMask: Sendable {
     let plain = secrets.map { Self.unescaped($0.reveal()).map(\.byte) }.filter { !$0.isEmpty }
     let encoded = Set(secrets.flatMap(Self.encodings)).filter { $0.count >= Self.minimumEncodedLength }
     self.secrets = plain + encoded
-    var fragments: Set<ArraySlice<UInt8>> = []
+    var fragments = Set<ArraySlice<UInt8>>(minimumCapacity: self.secrets.reduce(0) { $0 + $1.count })
     for secret in self.secrets where secret.count >= Self.fragmentLength {
       for start in 0...secret.count - Self.fragmentLength {
         fragments.insert(secret[start..<start + Self.fragmentLength])

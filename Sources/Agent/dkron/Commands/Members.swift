@@ -9,9 +9,9 @@ struct Members: AsyncParsableCommand {
     discussion: """
       With --watch, the command prints no list while this node is outside its cluster, because it would lack live \
       members. It exits with code 69 when the agent stops. A pattern is a regular expression that must match the whole \
-      text. A tag that a member does not have counts as empty. For example: dkron members --status 'failed|left' --tag \
-      role=web
-      """.replacing("dkron ", with: "\(ProgramName.current) "))
+      text. A tag that a member does not have counts as empty. For example: \(ProgramName.current) members --status \
+      'failed|left' --tag role=web
+      """)
 
   @OptionGroup var local: LocalAgentOptions
   @OptionGroup var selection: MemberFilterOptions

@@ -7,8 +7,10 @@ struct ConfigFileOption: ParsableArguments {
   @Option(
     name: .customLong("config"),
     help: ArgumentHelp(
-      "The configuration file. Default: the first dkron.json, .yaml or .yml in /etc/dkron, $HOME/.dkron, ./config."
-        .replacing("dkron", with: ProgramName.current),
+      """
+      The configuration file. Default: the first \(ProgramName.current).json, .yaml or .yml in \
+      /etc/\(ProgramName.current), $HOME/.\(ProgramName.current), ./config.
+      """,
       valueName: "file"),
     completion: .file(extensions: ["json", "yml", "yaml"])
   )

@@ -24,7 +24,7 @@ package struct ACS3: Sendable {
   ) -> SignedRequest {
     let bodyHash = Hex.encode(Digest.sha256(body))
     var headers: [(name: String, value: String)] = [
-      ("x-acs-action", action), ("x-acs-content-sha256", bodyHash), ("x-acs-date", date.formatted(.iso8601)),
+      ("x-acs-action", action), ("x-acs-content-sha256", bodyHash), ("x-acs-date", date.utcText(format: "%FT%TZ")),
       ("x-acs-signature-nonce", nonce), ("x-acs-version", apiVersion),
     ]
     if let token = key.sessionToken { headers.append(("x-acs-security-token", token.reveal())) }

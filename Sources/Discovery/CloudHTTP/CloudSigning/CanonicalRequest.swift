@@ -52,7 +52,8 @@ struct CanonicalRequest {
     let defaultPorts = ["https": ":443", "http": ":80"]
     if let port = defaultPorts[scheme], host.hasSuffix(port) { host.removeLast(port.count) }
     // The header has the name without a final dot.
-    host = host.replacing(".:", with: ":").withoutFinalDot
+    let portStart: String.Index = host.lastIndex(of: ":") ?? host.endIndex
+    host = String(host[..<portStart]).withoutFinalDot + host[portStart...]
     let (headerLines, names) = Self.canonical(headers + [(name: "host", value: host)])
     signedHeaders = names
     text = [

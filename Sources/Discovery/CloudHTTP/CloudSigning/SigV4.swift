@@ -23,8 +23,7 @@ package struct SigV4: Sendable {
   package func sign(
     method: String, url: String, headers: [(name: String, value: String)] = [], body: [UInt8], date: Date
   ) -> SignedRequest {
-    let timestamp = date.formatted(
-      Date.ISO8601FormatStyle(dateSeparator: .omitted, timeSeparator: .omitted, timeZone: .gmt))
+    let timestamp = date.utcText(format: "%Y%m%dT%H%M%SZ")
     var headers = headers + [(name: "X-Amz-Date", value: timestamp)]
     if let token = key.sessionToken { headers.append((name: "X-Amz-Security-Token", value: token.reveal())) }
 

@@ -31,7 +31,7 @@ package struct TC3: Sendable {
       ("X-TC-Timestamp", timestamp), ("X-TC-Version", apiVersion),
     ]
     if let token = key.sessionToken { headers.append(("X-TC-Token", token.reveal())) }
-    let scope = [String(date.formatted(.iso8601).prefix(10)), service, "tc3_request"]
+    let scope = [date.utcText(format: "%F"), service, "tc3_request"]
     return request.signed(by: key, algorithm: "TC3-HMAC-SHA256", scope: ("TC3", timestamp, scope), headers: headers)
   }
 }

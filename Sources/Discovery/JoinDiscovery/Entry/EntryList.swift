@@ -56,10 +56,11 @@ enum EntryList {
   ) throws(EntryError) -> [String] {
     let words = group.dropFirst().map(EntrySyntax.trimmed)
     let possibleHosts = Array(words.reversed().prefix { $0.isEmpty || isHost($0) }.reversed())
+    if possibleHosts.isEmpty { return [] }
     let query = group.dropLast(possibleHosts.count).joined(separator: ",")
-    guard !possibleHosts.isEmpty, let entry = try? JoinEntry.parse(query), let name = entry["provider"],
-      let last = entry.pairs.last
-    else { return [] }
+    guard let entry = try? JoinEntry.parse(query), let name = entry["provider"], let last = entry.pairs.last else {
+      return []
+    }
     if last.key == "provider" { return possibleHosts }
     // A command without quotes ends with the entry.
     if query.hasPrefix(EntrySyntax.commandPrefix) { return [] }

@@ -9,7 +9,7 @@ package enum ProcessLimits {
 
   /// How many threads and processes may exist: the lower of `ulimit -u` and the `pids.max` of the control groups. Other
   /// processes of the same user or group count too.
-  package static var threads: Int { min(Int(clamping: limit(of: __RLIMIT_NPROC).rlim_cur), threadsOfGroup) }
+  package static var threads: Int { min(Int(clamping: limit(of: __RLIMIT_NPROC).rlim_cur), groupLimit.threads) }
 
   /// The number of cores that the process may run on. Dispatch counts these, and ignores a quota of CPU time.
   static let cores: Int = {
@@ -22,19 +22,22 @@ package enum ProcessLimits {
 
   private static let openFiles: __rlimit_resource = RLIMIT_NOFILE
 
-  /// Read only once, since that needs a descriptor and takes a while.
-  private static let threadsOfGroup: Int = {
+  /// The lowest `pids.max` of the control groups, and whether further groups may exist above those that the process
+  /// sees, as in a container. Read only once, since that needs a descriptor and takes a while.
+  private static let groupLimit: (threads: Int, mayBeLower: Bool) = {
     // A line is `0::/path` with version 2 of the control groups, and `5:pids:/path` with version 1.
     let groups: [[Substring]] = ProcFile.fields(of: "/proc/self/cgroup", count: 1)
       .map { $0[0].split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false) }
       .filter { $0.count == 3 && ["", "pids"].contains($0[1]) }
-    return groups.flatMap { group in
+    let limits: [(depth: Int, text: Substring)] = groups.flatMap { group in
       let folders: [String] = group[2].split(separator: "/").map(String.init)
       return (0...folders.count).compactMap { depth in
         let path: String = folders.prefix(depth).reduce("/sys/fs/cgroup/" + String(group[1])) { $0 + "/" + $1 }
-        return ProcFile.fields(of: path + "/pids.max", count: 1).first.flatMap { Int($0[0]) }
+        return ProcFile.fields(of: path + "/pids.max", count: 1).first.map { (depth, $0[0]) }
       }
-    }.min() ?? .max
+    }
+    // The topmost group of a machine has no such file.
+    return (limits.compactMap { Int($0.text) }.min() ?? .max, limits.contains { $0.depth == 0 })
   }()
 
   /// Raises the limit of descriptors to `target`, as far as the system allows. Only a program does this, not a library.
@@ -59,8 +62,21 @@ package enum ProcessLimits {
     return true
   }
 
-  /// Returns whether this many further threads can start now. The limit does not tell, since other processes count too.
-  package static func hasFreeThreads(_ count: Int) -> Bool {
+  /// Returns whether this many further threads can start now.
+  package static func hasFreeThreads(_ count: Int) -> Bool { certainlyFreeThreads >= count || canStartThreads(count) }
+
+  /// The number of threads that can start even if all threads of the machine count against the limit; 0 if unknown.
+  private static var certainlyFreeThreads: Int {
+    // The fourth field has the running and all threads of the machine: `2/417`. Each stack needs address space.
+    guard !groupLimit.mayBeLower, Int(clamping: limit(of: RLIMIT_AS).rlim_cur) == .max,
+      let counts = ProcFile.fields(of: "/proc/loadavg", count: 4).first?[3],
+      let all = Int(counts.drop { $0 != "/" }.dropFirst()), all > 0
+    else { return 0 }
+    return threads - all
+  }
+
+  /// Starts and ends threads, which takes a tenth of the time of a small lookup.
+  private static func canStartThreads(_ count: Int) -> Bool {
     let gate = DispatchSemaphore(value: 0)
     var started: [pthread_t] = []
     defer {
