@@ -5,6 +5,10 @@ import PackageDescription
 /// The value `benchmarks` adds the programs in Benchmarks and Fuzz. `fuzz` also instruments all targets for libFuzzer.
 let tools: String? = Context.environment["DKRON_TOOLS"]
 
+/// The names of the test targets to keep, separated by spaces; nil for all. SwiftPM compiles all tests of a package to
+/// run any of them. An empty value also removes their helpers, so that the package builds without the folder Tests.
+let selectedTests: [Substring]? = Context.environment["DKRON_TEST_TARGETS"]?.split(separator: " ")
+
 /// The commit that `dkron version` shows. `scripts/release` sets the variable.
 let commit: String = Context.environment["SOURCE_COMMIT"] ?? ""
 
@@ -186,6 +190,9 @@ let package = Package(
         "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinDrivers", "JoinMembership",
         "JoinPrimitives", "LocalSystem", logging, nioCore, nioHTTP1, nioHTTP2, nioPosix, subprocess, system,
       ]),
+    Folder.testSupport.library(
+      "ProgramTestKit",
+      ["CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem"]),
 
     tests(
       "Dkron",
@@ -244,17 +251,32 @@ let package = Package(
     tests("JoinPrimitives", ["JoinPrimitives", "JoinTestKit"]),
     tests("JoinCryptography", ["JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
     tests("YAMLTree", ["YAMLTree"]),
-    tests("JoinSimulation", ["JoinSimulation"]),
+    tests("JoinSimulation", ["JoinSimulation", "JoinTestKit"]),
     tests("JoinTestKit", ["JoinTestKit", "LocalSystem", nioCore, nioPosix]),
     tests(
       "EndToEnd",
       [
         "CloudHTTP", "DkronAgent", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinDrivers", "JoinMembership",
-        "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "dkron", logging,
+        "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "ProgramTestKit", "dkron",
+        logging,
+      ]),
+    tests(
+      "Integration",
+      [
+        "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem",
+        "PeerGossip",
+        "ProgramTestKit", "dkron",
       ]),
     tests("Tidy", []),
   ]
 )
+
+if let selectedTests {
+  package.targets.removeAll { target in
+    let isHelper = target.path?.hasPrefix(Folder.testSupport.rawValue) == true
+    return target.isTest ? !selectedTests.contains(target.name[...]) : isHelper && selectedTests.isEmpty
+  }
+}
 
 // These programs use declarations that only this package sees. Users of the package do not need to build them.
 if tools != nil {

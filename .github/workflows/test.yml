@@ -35,7 +35,7 @@ jobs:
         stages:
           - format tests
           - linters
-          - servers
+          - networks servers
           - documentation examples benchmarks
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -8,7 +8,9 @@ import Testing
 @Suite("The same servers are trusted as by curl", .realTime, .needs("openssl", "curl"))
 struct CurlAgreementTests {
   /// Without a proxy, the URL has the address of the server, and `tls_server_name` has the host.
-  @Test("The verdict and its reason are the same directly and through proxies", arguments: TLSSetup.all)
+  @Test(
+    "The verdict and its reason are the same directly and through proxies",
+    arguments: LongTests.sample(TLSSetup.all, step: 8))
   func verdict(_ setup: TLSSetup) async throws {
     try await setup.run { port, trusted in
       try await withTunnelProxy { proxy in
@@ -39,7 +41,7 @@ struct CurlAgreementTests {
 
   @Test(
     "Proxies, logins and client certificates work exactly if they work for curl", .needs("python3"),
-    arguments: RouteSetup.all)
+    arguments: LongTests.sample(RouteSetup.all, step: 8))
   func route(_ setup: RouteSetup) async throws {
     try await setup.run { request, environment, curl in
       let error = await CurlTransportTests.failure(of: request, environment: environment)

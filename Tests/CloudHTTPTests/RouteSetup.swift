@@ -45,8 +45,7 @@ struct RouteSetup: Sendable, CustomTestStringConvertible {
   /// Starts the servers. `body` gets the request, the variables, and the arguments with which curl does the same.
   func run(_ body: (CloudRequest, Environment, _ curl: [String]) async throws -> Void) async throws {
     try await withTemporaryFolder { folder in
-      _ = try await LocalCommandRunner().run(
-        Command(program: "sh", arguments: ["-ec", Self.files, "sh", folder], environment: ["PATH": "/usr/bin:/bin"]))
+      for (name, content) in try await Self.files.value { try content.write(to: URL(filePath: "\(folder)/\(name)")) }
       var proxy = proxy
       if proxyScheme != "https" { proxy.certificate = nil }
       let listeners = String(decoding: try JSONEncoder().encode([server, proxy]), as: UTF8.self)
@@ -90,8 +89,19 @@ struct RouteSetup: Sendable, CustomTestStringConvertible {
     return arguments
   }
 
+  /// The keys and certificates by their names. They are created once, because that starts OpenSSL thirty times.
+  private static let files = Task {
+    try await withTemporaryFolder { folder in
+      _ = try await LocalCommandRunner().run(
+        Command(program: "sh", arguments: ["-ec", script, "sh", folder], environment: ["PATH": "/usr/bin:/bin"]))
+      return try FileManager.default.contentsOfDirectory(atPath: folder).map {
+        ($0, try Data(contentsOf: URL(filePath: "\(folder)/\($0)")))
+      }
+    }
+  }
+
   /// All certificates but `weak` have the key `good.key`, which is quicker.
-  private static let files = """
+  private static let script = """
     cd "$1"
     for name in ca other middle good spare; do openssl ecparam -name prime256v1 -genkey -out $name.key; done
     for name in ca other; do openssl req -x509 -key $name.key -subj /CN=$name -out $name.pem; done

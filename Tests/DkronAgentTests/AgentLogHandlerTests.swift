@@ -1,5 +1,6 @@
 import AgentConfiguration
 import DkronAgent
+import JoinTestKit
 import Logging
 import Synchronization
 import Testing
@@ -32,7 +33,7 @@ struct AgentLogHandlerTests {
 
   @Test(
     "A text line has at most 400 characters, and only its long values are cut",
-    arguments: ["a", "\"", "\u{1}", "é", "\n", "e\u{301}"], [300, 401, 100_000])
+    arguments: ["a", "\"", "\u{1}", "é", "\n", "e\u{301}"], [300, 401, LongTests.size(5000, long: 100_000)])
   func length(character: String, count: Int) throws {
     let long = String(repeating: character, count: count)
     let fields: Logger.Metadata = ["entry": "\(long)", "cause": "\(long)", "hint": "add region="]

@@ -2,6 +2,7 @@ import ArgumentParser
 import FoundationEssentials
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import DkronAgent
@@ -71,7 +72,7 @@ struct MemberListingTests {
     #expect(failure?.message.hasPrefix(message) == true)
   }
 
-  @Test("A pattern that backtracks without end on a long tag ends the command with an error")
+  @Test("A pattern that backtracks without end on a long tag ends the command with an error", .slow)
   func timeLimit() async {
     let result = await #expect(processExitsWith: .exitCode(78), observing: [\.standardErrorContent]) {
       let filter = try MemberFilter(MemberFilterOptions.parse(["--tag", "roles=(.*,)*web"]))

@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension APISurvey {
   private struct Agent {
     let process: ChildProcess

@@ -2,6 +2,8 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 
+@testable import ProgramTestKit
+
 /// Calls the routes and the commands that print JSON, and records what they answer.
 struct APISurvey: Sendable {
   let recording: APIRecording = .init()

@@ -1,17 +1,21 @@
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension BuildScriptTests {
   /// Runs commands beside a copy of the scripts, which install nothing. Returns their output and their errors.
   ///
   /// The program `swift` adds its arguments to the file `calls`, and then runs the script `swift`. In that script,
-  /// `finish TEXT` writes the last event of a test run.
+  /// `finish TEXT` writes the last event of a test run. The built tests call it as `swift built-tests`.
   private func runScripts(_ commands: String, swift: String = "") async throws -> [String] {
     try await run(
       #"""
       cp -r "$1/scripts" . && echo : >scripts/install
       mkdir -p bin tmp Sources Examples Benchmarks Fuzz
-      mkdir -p Tests/EndToEndTests/{Dkron,Examples,Release,Servers,Upgrade,WithoutClouds}
+      mkdir -p .build/debug Tests/{A,EndToEnd,Z}Tests
+      mkdir -p Tests/IntegrationTests/{Dkron,Examples,Networks,PackageScripts,Release,Servers,Upgrade,WithoutClouds}
+      printf '#!/bin/sh\nexec swift built-tests "$@"\n' >.build/debug/dkronPackageTests.xctest
       touch Package.swift Package.resolved
       cat >bin/swift <<'END'
       #!/bin/bash
@@ -23,7 +27,7 @@ extension BuildScriptTests {
       }
       \#(swift)
       END
-      chmod +x bin/swift
+      chmod +x bin/swift .build/debug/*
       export PATH=$PWD/bin:$PATH TMPDIR=$PWD/tmp WARNINGS_AS_ERRORS=1
       exec 2>&1
       \#(commands)
@@ -42,12 +46,13 @@ extension BuildScriptTests {
         echo "script $script" >>calls
         STATUS=1 scripts/$script &>/dev/null || true
       done
+      scripts/swift build --product dkron
       cat calls
       """, swift: "finish 'Test run with 1 test passed'; exit ${STATUS:-0}")
     let builds = calls.filter { $0.hasPrefix("build ") }
-    let options = Set(builds.map { $0.replacing(/\s--(build-tests|product|target |package-path).*/, with: "") })
+    let options = Set(builds.map { $0.replacing(/\s--(explicit-target|product).*/, with: "") })
     #expect(options.map { $0.contains("-wmo") } == [isLean], "\(options)")
-    #expect(calls.filter { $0.hasPrefix("test ") && !$0.contains("--skip-build") } == [])
+    #expect(calls.filter { $0.hasPrefix("test ") } == [])
     for (index, call) in calls.enumerated() where call.hasPrefix("script ") {
       #expect(calls.dropFirst(index + 1).first?.hasPrefix("build ") == true, "\(call)")
     }
@@ -87,10 +92,11 @@ extension BuildScriptTests {
     #expect(calls.contains { $0.hasPrefix("format lint --strict") } == runs)
   }
 
-  @Test("Each build and test run names the build system", .needs("jq"))
+  @Test("Each build names the build system", .needs("jq"))
   func buildSystem() async throws {
     let calls = try await runScripts(
-      "scripts/test --only tests examples >/dev/null && cat calls", swift: "finish 'Test run with 1 test passed'")
+      "scripts/test --only tests examples >/dev/null && grep ^build calls",
+      swift: "finish 'Test run with 1 test passed'")
     #expect(Set(calls.map { $0.split(separator: " ").dropFirst().prefix(2) }) == [["--build-system", "native"]])
   }
 
@@ -101,9 +107,54 @@ extension BuildScriptTests {
     #expect(calls.map { $0.contains("-c release") && !$0.contains("-wmo") } == [true])
   }
 
+  @Test(
+    "Only the tests that run are built, and the targets run one after the other", .needs("jq"),
+    arguments: [
+      ("", "ATests ZTests EndToEndTests", [#"^ATests\."#, #"^ZTests\."#, #"^EndToEndTests\."#]),
+      ("ZTests", "ZTests", [#"^ZTests\."#]),
+      ("ATests.Herd ZTests", "ATests ZTests", [#"^ATests\..*(Herd)"#, #"^ZTests\."#]),
+      ("--only servers", "IntegrationTests", [#"^IntegrationTests\.()(/|$)"#]),
+    ])
+  func selection(options: String, built: String, filters: [String]) async throws {
+    let lines = try await runScripts(
+      "scripts/test \(options) >/dev/null && cat seen",
+      swift: """
+        case $1 in
+          build) echo "$DKRON_TEST_TARGETS" >>seen ;;
+          built-tests) echo "$5" >>seen && finish 'Test run with 1 test passed' ;;
+        esac
+        """)
+    #expect(lines == [built] + filters)
+  }
+
+  @Test("A failed target does not run again, the others still run, and each result is shown", .needs("jq"))
+  func noSecondTry() async throws {
+    let lines = try await runScripts(
+      #"scripts/test --only tests || echo "status $?"; grep -c ^built-tests calls"#,
+      swift: """
+        [[ $call != *ATests* || $1 != built-tests ]] || { finish 'Test run with 2 tests failed'; exit 1; }
+        finish 'Test run with 1 test passed'
+        """)
+    #expect(
+      lines.filter { $0.contains("Tests: ") }.map { $0.drop { $0 == " " } }
+        == ["ATests: 2 tests failed", "ZTests: 1 test passed", "EndToEndTests: 1 test passed"])
+    #expect(lines.contains("tests: failed: ATests") && lines.suffix(2) == ["status 1", "3"], "\(lines)")
+  }
+
+  @Test(
+    "An unknown target is refused, and so is a target beside stages",
+    arguments: [
+      ("BTests", "use one of ATests EndToEndTests IntegrationTests ZTests"), ("--all ATests", "cannot combine"),
+      ("ATests --only tests", "cannot combine"),
+    ])
+  func wrongSelection(options: String, message: String) async throws {
+    let lines = try await runScripts("scripts/test \(options) || echo refused")
+    #expect(lines.count == 2 && lines[0].contains(message) && lines[1] == "refused", "\(lines)")
+  }
+
   @Test("LEAN_BUILD with another value than 0 or 1 is refused")
   func unknownBuild() async throws {
-    let lines = try await runScripts("LEAN_BUILD=false scripts/test || echo refused")
+    let lines = try await runScripts("LEAN_BUILD=false scripts/swift build || echo refused")
     #expect(lines.count == 2 && lines[0].contains("cannot use LEAN_BUILD=false") && lines[1] == "refused")
   }
 
@@ -116,8 +167,8 @@ extension BuildScriptTests {
       echo "kept: $(grep -c chatter "$(sed -n '$s/^The whole output is in //p' output)")"
       """, swift: "echo chatter; echo chatter >&2; finish 'Test run with 7 tests passed'")
     #expect(lines.filter { $0 == "chatter" } == [])
-    #expect(lines.contains("tests: Test run with 7 tests passed"))
-    #expect(lines.last == "kept: 6")
+    #expect(lines.contains("tests: 21 tests passed"))
+    #expect(lines.last == "kept: 10")
   }
 
   @Test(
@@ -127,9 +178,10 @@ extension BuildScriptTests {
       ("scripts/demo", "build", ["a.swift:3:9: error: cannot find 'b' in scope", "3 | let a = b"]),
       ("scripts/test", "format", ["a.swift:1:1: warning: [LineLength] line is too long"]),
       (
-        "scripts/test", "test", ["✘ Test a() recorded an issue at a.swift:1:2: Issue recorded", "↳ its log:", "WARN b"]
+        "scripts/test ATests", "built-tests",
+        ["✘ Test a() recorded an issue at a.swift:1:2: Issue recorded", "↳ its log:", "WARN b"]
       ),
-      ("scripts/test", "test", ["*** Program crashed: Illegal instruction ***", "0 a() at a.swift:1"]),
+      ("scripts/test ATests", "built-tests", ["*** Program crashed: Illegal instruction ***", "0 a() at a.swift:1"]),
     ])
   func failure(script: String, step: String, message: [String]) async throws {
     let lines = try await runScripts(
@@ -162,7 +214,7 @@ extension BuildScriptTests {
     let lines = try await runScripts(
       "setsid --wait scripts/test --only tests || echo \"status $?\"",
       swift: """
-        [ "$1" = test ] || exit 0
+        [ "$1" = built-tests ] || exit 0
         echo '✘ Test a() recorded an issue'
         until grep -q recorded "$TMPDIR"/*/tests; do sleep 0.05; done
         kill -TERM 0
@@ -183,10 +235,11 @@ extension BuildScriptTests {
       ),
       (
         [
-          "◇ Test run started.", "◇ Test a(_:) started.", "◇ Test b() started.", "◇ Test c() started.",
+          "◇ Target ATests", "◇ Test run started.", "◇ Test a(_:) started.", "◇ Test b() started.",
+          "◇ Test c() started.",
           "◇ Test d() started.", "◇ Test case passing 1 argument n → 1 to a(_:) started.",
           "◇ Test case passing 1 argument n → 2 to a(_:) started.",
-        ], "0 of 4 tests have ended, 0 failed; 2 test cases have started"
+        ], "ATests: 0 of 4 tests have ended, 0 failed; 2 cases began"
       ),
     ])
   func progress(output: [String], expected: String) async throws {

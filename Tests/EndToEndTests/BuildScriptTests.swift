@@ -2,6 +2,8 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("The scripts that build", .realTime, .needs("bash", "git", "dpkg"))
 struct BuildScriptTests {
   /// Runs commands in an empty folder, with the functions of the scripts and `commit SECONDS`. Returns their lines.
@@ -62,36 +64,11 @@ struct BuildScriptTests {
     #expect(Array(lines.dropFirst()) == [id, "\(id)-dirty", "none"])
   }
 
-  @Test(
-    "Only tests with other programs get a second try, and only two in all stages", .needs("jq"),
-    arguments: [
-      (["Serf/a"], "passed"), (["SquidTests/a RealDkronTests/a"], "passed"), (["Own/a"], "failed"),
-      (["Serf/a Own/a"], "failed"), (["Serf/broken"], "failed"), (["Serf/a Serf/b SquidTests/a"], "failed"),
-      (["Serf/a", "Serf/b", "SquidTests/a"], "passed passed failed"),
-    ])
-  func secondTry(failuresByStage: [String], expected: String) async throws {
-    let lines = try await run(
-      """
-      logs=$2 && cd "$1" && source "$lib/tests.sh"
-      swift_test() {
-        if [ "$1" = --no-parallel ]; then [[ $3 != *broken* ]] && echo 'Test run with 1 test passed'; return; fi
-        printf 'EndToEndTests.Serf/%s\\n' a b broken >"$SERF_TEST_LIST"
-        printf '{"payload":{"kind":"issueRecorded","testID":"EndToEndTests.%s","messages":[{"symbol":"fail"}]}}' $1 >$3
-        echo '{"payload":{"kind":"runEnded","messages":[{"text":"Test run with 9 tests failed after 1 s"}]}}' >>$3
-        return 1
-      }
-      for stage in '\(failuresByStage.joined(separator: "' '"))'; do
-        (run_tests "$stage") >/dev/null && echo passed || echo failed
-      done
-      """)
-    #expect(lines.joined(separator: " ") == expected)
-  }
-
   /// Runs a copy of `scripts/test` whose installation fails. Returns the stages of its summary that did not run.
   private func omittedStages(_ options: String) async throws -> [String: String] {
     let lines = try await run(
       """
-      cp -r "$1/scripts" . && echo 'exit 1' >scripts/install
+      cp -r "$1/scripts" . && mkdir -p Tests/ATests && echo 'exit 1' >scripts/install
       (WARNINGS_AS_ERRORS=1 REAL_DKRON= scripts/test \(options) 2>&1 || true)
       """)
     let matches = lines.compactMap { $0.wholeMatch(of: /\s+-  (.+): not run: (.+)/) }

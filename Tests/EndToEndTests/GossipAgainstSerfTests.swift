@@ -6,6 +6,8 @@ import JoinTestKit
 import PeerGossip
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("Gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipAgainstSerfTests {
   @Test("Serf: a node joins a Serf agent, and both see each other as alive with their tags")

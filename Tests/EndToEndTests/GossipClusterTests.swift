@@ -4,6 +4,8 @@ import JoinTestKit
 import PeerGossip
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("A cluster of gossip nodes", .realTime, .ownAddresses)
 struct GossipClusterTests {
   @Test("Three nodes with different addresses and the same port become one cluster")

@@ -7,6 +7,7 @@ import Logging
 import Testing
 
 @testable import PeerGossip
+@testable import ProgramTestKit
 
 @Suite("Encrypted gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipEncryptionTests {

@@ -5,6 +5,7 @@ import JoinTestKit
 import Testing
 
 @testable import PeerGossip
+@testable import ProgramTestKit
 
 /// A gossip node that runs in the process of the tests.
 struct GossipTestNode: Sendable {

@@ -3,6 +3,8 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 
+@testable import ProgramTestKit
+
 /// A cluster of Serf agents and `dkron` agents, each on a separate host. All of them join through the first two hosts.
 struct MixedCluster: Sendable {
   private let serfs: [SerfAgent]

@@ -4,6 +4,8 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("Lists of a web server that may be incomplete", .realTime)
 struct PartialListTests {
   @Test(

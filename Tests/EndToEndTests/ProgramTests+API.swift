@@ -2,6 +2,8 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   /// Compares the program with the recording, which `APIPageTests` compares with `docs/api.md`.
   @Suite("The routes and the JSON output", .needs("curl"), .needsSerf)

@@ -2,6 +2,8 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Configuration")
   struct Configuration {

@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Many seeds that never answer", .needsSerf)
   struct DeadSeeds {
@@ -12,7 +14,7 @@ extension ProgramTests {
     }
 
     /// The number of silent seeds for the test with a file limit, which needs up to 24 seconds for a thousand.
-    private static let silentSeeds = LongTests.areEnabled ? 1000 : 250
+    private static let silentSeeds = LongTests.size(250, long: 1000)
 
     @Test(
       "With a limit of 256 open files, the agent joins a live seed and keeps some descriptors free",

@@ -4,6 +4,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Faults that only a test of the agent shows")
   struct OwnTests {

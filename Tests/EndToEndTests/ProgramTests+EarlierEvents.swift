@@ -2,6 +2,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("A sidecar beside a Serf agent, and the earlier events of a cluster", .needsSerf)
   struct EarlierEvents {

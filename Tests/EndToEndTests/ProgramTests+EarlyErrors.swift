@@ -2,6 +2,8 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Errors of an agent that cannot start have the format of its log")
   struct EarlyErrors {

@@ -2,6 +2,8 @@ import Glibc
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("A file that blocks its reader, such as an unused named pipe, delays only what needs it")
   struct Files {

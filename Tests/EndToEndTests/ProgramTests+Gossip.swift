@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("An agent that is a gossip node", .needsSerf)
   struct Gossip {

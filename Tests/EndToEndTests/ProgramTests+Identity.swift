@@ -2,6 +2,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("An agent recognizes itself and other members among its seeds", .needsSerf)
   struct Identity {

@@ -4,6 +4,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Results of entries in join-status")
   struct JoinStatus {

@@ -4,6 +4,8 @@ import JoinTestKit
 import PeerGossip
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("dkron keys", .needsSerf)
   struct Keys {

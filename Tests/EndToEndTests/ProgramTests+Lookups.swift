@@ -1,6 +1,8 @@
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Lookups and their errors")
   struct Lookups {

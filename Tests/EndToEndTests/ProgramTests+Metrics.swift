@@ -4,6 +4,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Metrics", .needs("curl"))
   struct Metrics {
@@ -110,13 +112,17 @@ extension ProgramTests {
       let flags = ["--membership", "gossip", "--profile", "local", "--bind-addr", "\(ownAddress):\(port)"]
       try await SerfAgent.run(serfs) { processes in
         try await Program.withAgent(flags + serfs.flatMap { ["--retry-join", "\($0.seed.endpoint)"] }) { _, agent in
-          for name in ["a", "b"] { try await agent.waitForLine(containing: "member joined name=\(name)") }
-          processes[0].send(SIGKILL)
-          try await agent.waitForLine(containing: "member failed name=a", within: Program.convergence)
-          for (path, names) in [("/v1/sd", ["b", "me"]), ("/v1/sd?failed=true", ["a", "b", "me"])] {
-            let list = try await fetch(path, from: agent).body
-            #expect(list.matches(of: /"__meta_dkron_name":"(\w+)"/).map { String($0.1) } == names)
+          @Sendable func waitForTargets(_ names: String..., at path: String) async throws {
+            try await eventually("the targets \(names)", within: Program.convergence, seen: { agent.errors }) {
+              try await fetch(path, from: agent).body.matches(of: /"__meta_dkron_name":"(\w+)"/).map { String($0.1) }
+                == names
+            }
           }
+          // The agent lists targets only while it is ready, which needs a ping from its first seed.
+          try await waitForTargets("a", "b", "me", at: "/v1/sd")
+          processes[0].send(SIGKILL)
+          try await waitForTargets("b", "me", at: "/v1/sd")
+          try await waitForTargets("a", "b", "me", at: "/v1/sd?failed=true")
           try await agent.stop()
         }
       }

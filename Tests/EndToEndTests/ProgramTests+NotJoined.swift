@@ -2,6 +2,8 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("A node whose entries find nothing")
   struct NotJoined {

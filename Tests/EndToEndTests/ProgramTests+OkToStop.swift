@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("ok-to-stop", .needsSerf)
   struct OkToStop {

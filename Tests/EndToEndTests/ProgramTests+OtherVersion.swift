@@ -1,6 +1,8 @@
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("An agent whose responses the commands cannot read")
   struct OtherVersion {

@@ -1,6 +1,8 @@
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("dkron discover with a part of a list")
   struct PartialLists {

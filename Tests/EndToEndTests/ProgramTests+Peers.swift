@@ -2,10 +2,12 @@ import Foundation
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("The peers file, which holds the members of the last run", .needsSerf)
   struct Peers {
-    private static let kills = LongTests.areEnabled ? 40 : 3
+    private static let kills = LongTests.size(3, long: 40)
 
     @Test(
       "The peers file stays valid if the agent is killed or fails while it writes, and the next agent joins from it")

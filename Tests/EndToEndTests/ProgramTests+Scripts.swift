@@ -1,6 +1,8 @@
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Scripts that cannot work", .needs("script", "setsid", "timeout"))
   struct Scripts {

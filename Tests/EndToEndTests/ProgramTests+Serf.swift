@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("An agent that joins through a Serf agent", .needsSerf)
   struct Serf {

@@ -2,6 +2,8 @@ import Glibc
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("Signals")
   struct Signals {

@@ -2,6 +2,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 extension ProgramTests {
   @Suite("The stub membership")
   struct Stub {

@@ -5,6 +5,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("Membership through a real Serf agent", .realTime, .ownAddresses, .needsSerf)
 struct SerfAgentTests {
   let logs = LogCapture()

@@ -7,6 +7,8 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("A service that is slow, or hangs", .realTime)
 struct SlowServiceTests {
   /// Completes each handshake, and then neither answers nor closes TLS.

@@ -6,6 +6,8 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite(
   "Triton lookups with keys from a real ssh-agent",
   .realTime, .needs("openssl", "ssh-agent"))

@@ -17,7 +17,7 @@ struct HostileInputTests {
   ]
 
   /// Each seed gives 1500 packets and 500 streams.
-  static let seeds: ClosedRange<UInt64> = 1...(LongTests.areEnabled ? 120 : 3)
+  static let seeds: ClosedRange<UInt64> = 1...LongTests.size(3, long: 120)
 
   @Test("The node still answers after random and corrupted packets", arguments: seeds)
   func packets(seed: UInt64) {

@@ -22,11 +22,13 @@ struct SimulationTests {
   }
 
   /// The seeds and sizes of the clusters.
-  static let sizes: [(UInt64, Int)] = (1...(LongTests.areEnabled ? 200 : 20)).map { seed in
+  static let sizes: [(UInt64, Int)] = (1...LongTests.size(20, long: 200)).map { seed in
     (seed, seed % 20 == 0 ? 100 : seed % 9 == 0 ? 40 : 20)
   }
 
-  @Test("Nodes form one cluster on a lossy network, and see a failure and a leave", arguments: sizes)
+  @Test(
+    "Nodes form one cluster on a lossy network, and see a failure and a leave",
+    arguments: LongTests.sample(sizes, step: 9))
   func life(seed: UInt64, count: Int) async {
     var network = SimulatedNetwork(loss: Double(seed % 4) * 0.03, duplication: 0.05)
     if seed % 3 == 0 { network.delay = Duration.milliseconds(1)...Duration.milliseconds(150) }
@@ -66,7 +68,7 @@ struct SimulationTests {
 
   @Test("Three nodes that start together know each other after two seconds", arguments: [GossipTiming.lan, .local])
   func three(timing: GossipTiming) {
-    for seed in UInt64(1)...400 {
+    for seed in UInt64(1)...LongTests.size(40, long: 400) {
       var simulation = GossipSimulation(seed: seed, timing: timing)
       let first = simulation.start("a", at: 1)
       for (host, name) in [(2, "b"), (3, "c")] { simulation.join(simulation.start(name, at: host), to: first) }
@@ -90,7 +92,8 @@ struct SimulationTests {
     #expect(simulation.violations == [])
   }
 
-  @Test("No member fails after a partition of three seconds", arguments: [4, 19, 23, 31, 73])
+  @Test(
+    "No member fails after a partition of three seconds", arguments: LongTests.sample([4, 19, 23, 31, 73], step: 3))
   func shortPartition(seed: UInt64) async {
     var simulation = cluster(9, seed: seed)
     #expect(await simulation.run(atMost: .seconds(30)) { $0.hasConverged })

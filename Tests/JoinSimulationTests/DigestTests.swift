@@ -1,10 +1,13 @@
 import JoinSimulation
+import JoinTestKit
 import Testing
 
 @Suite("Digests of the retry loop")
 struct DigestTests {
   // With these seeds, the loop makes no choice by the order of a set. Others need SWIFT_DETERMINISTIC_HASHING.
-  @Test("A timer that is late by a millisecond alters the digest", arguments: [1, 3, 5] as [UInt64])
+  @Test(
+    "A timer that is late by a millisecond alters the digest",
+    arguments: LongTests.sample([1, 3, 5] as [UInt64], step: 3))
   func lateTimer(seed: UInt64) {
     let digest = EventSequence.digest(seed: seed)
     #expect(EventSequence.digest(seed: seed) == digest)

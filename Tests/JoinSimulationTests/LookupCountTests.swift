@@ -1,12 +1,15 @@
 import JoinSimulation
+import JoinTestKit
 import Testing
 
 @Suite("The lookups of joined nodes", .serialized)
 struct LookupCountTests {
-  @Test("A thousand nodes make about as many in an hour as ten", arguments: LookupCount.Situation.allCases)
+  @Test(
+    "Many nodes make about as many in an hour as ten",
+    arguments: LongTests.sample(LookupCount.Situation.allCases, step: 3))
   func hour(situation: LookupCount.Situation) {
     let small = LookupCount(situation, nodes: 10, seed: 1)
-    let large = LookupCount(situation, nodes: 1000, seed: 1)
+    let large = LookupCount(situation, nodes: LongTests.size(40, long: 1000), seed: 1)
     // Chance decides which nodes ask.
     #expect(large.lookups.count <= small.lookups.count * 13 / 10)
     for count in [small, large] {

@@ -1,3 +1,4 @@
+import JoinTestKit
 import Testing
 
 @testable import JoinSimulation
@@ -25,14 +26,14 @@ struct StoryTests {
 
   @Test(
     "Each story ends right, and violates nothing that must always hold",
-    arguments: plots + operations + namesakes + fleets)
+    arguments: LongTests.sample(plots + operations + namesakes, step: 7) + LongTests.size([], long: fleets))
   func story(seed: UInt64) {
     let comparison = Comparison(seed: seed)
     #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")
   }
 
   @Test(
-    "The referee notices a story in which only the own join is right",
+    "The referee notices a story in which only the own join is right", .slow,
     arguments: [(446, .equalClusters), (612, .selfElectedReplacement)] as [(UInt64, Comparison.Exception)])
   func worse(seed: UInt64, exception: Comparison.Exception) {
     #expect(Comparison(seed: seed).result == .exception(exception))
@@ -52,14 +53,14 @@ struct StoryTests {
     #expect(story.world.referee.exception == nil)
   }
 
-  @Test("The clusters also count as mixed if the servers that chose wrongly have moved since")
+  @Test("The clusters also count as mixed if the servers that chose wrongly have moved since", .slow)
   func movedAfterChoice() {
     let story = Story(seed: 9723, joiner: .agents)
     #expect(story.play(limit: 10) == nil)
     #expect(story.world.referee.exception == .abandonedChoice)
   }
 
-  @Test("A seed gives the same story each time")
+  @Test("A seed gives the same story each time", .slow)
   func repeatable() {
     let lines = Comparison(seed: 612).lines
     #expect(lines == Comparison(seed: 612).lines && lines != Comparison(seed: 4).lines)

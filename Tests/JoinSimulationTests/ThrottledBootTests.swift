@@ -1,9 +1,10 @@
 import JoinSimulation
+import JoinTestKit
 import Testing
 
 @Suite("Nodes that boot at once against a throttled API", .serialized)
 struct ThrottledBootTests {
-  @Test("The last of a thousand joins within one and a half times the least possible time")
+  @Test("The last of a thousand joins within one and a half times the least possible time", .long)
   func thousand() throws {
     let times = ThrottledBoot(nodes: 1000, quota: .busyEC2, seed: 1).joinTimes
     let least = ThrottledBoot.Quota.busyEC2.leastTime(for: 1000)

@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -63,7 +64,7 @@ struct DialingTests {
     #expect(loop.dials.flatMap(\.self) == [.host(2, port: 8946), .host(2, port: 8947)])
   }
 
-  @Test("Seeds above the limit of an attempt are only counted")
+  @Test("Seeds above the limit of an attempt are only counted", .slow)
   func leavesOut() {
     var queue = SeedQueue()
     func add(first count: Int) {
@@ -100,10 +101,11 @@ struct DialingTests {
     #expect(Set(dials(1)) == Set(dials(2)))
   }
 
-  @Test("A hundred thousand seeds are dialed once each, a limited number at a time")
+  @Test("Very many seeds are dialed once each, a limited number at a time")
   func manySeeds() {
     var loop = TestLoop.started()
-    for page in 1...100 { loop.findSeeds(0, (0..<1000).map { Seed.node(page * 1000 + $0) }) }
+    let pages = LongTests.size(10, long: 100)
+    for page in 1...pages { loop.findSeeds(0, (0..<1000).map { Seed.node(page * 1000 + $0) }) }
     loop.answer(0)
     var open = loop.dials.flatMap(\.self)
     #expect(open.count == SeedQueue.defaultDialLimit)
@@ -116,15 +118,15 @@ struct DialingTests {
       dialed.formUnion(next)
       open += next
     }
-    #expect(dialed.count == 100_000)
-    #expect(loop.reports.map(\.seeds.timedOut.count) == [100_000])
+    #expect(dialed.count == pages * 1000)
+    #expect(loop.reports.map(\.seeds.timedOut.count) == [pages * 1000])
     #expect(loop.machine.search.seeds.counts == SeedCounts())
   }
 
   @Test("A new seed is dialed before the many seeds that were found earlier")
   func laterPage() {
     var loop = TestLoop.started()
-    for page in 1...100 { loop.findSeeds(0, (0..<1000).map { Seed.node(page * 1000 + $0) }) }
+    for page in 1...LongTests.size(10, long: 100) { loop.findSeeds(0, (0..<1000).map { Seed.node(page * 1000 + $0) }) }
     let first = loop.dials.flatMap(\.self)[0]
     loop.findSeeds(0, [.host(2, port: 8946)])
     loop.clearActions()

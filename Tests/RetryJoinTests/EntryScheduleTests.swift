@@ -115,7 +115,7 @@ struct EntryScheduleTests {
 
   @Test("An entry is retried as if the slow one were not there", arguments: slowSources, [Source.refuses, .fails()])
   func unaffected(slow: Source, healthy: Source) throws {
-    for seed: UInt64 in 1...5 {
+    for seed: UInt64 in 1...LongTests.size(1, long: 5) {
       var run = Run([slow, healthy], seed: seed)
       run.run(until: 600)
       let gaps = run.gaps(of: 1).map { $0 / .seconds(1) }

@@ -67,7 +67,9 @@ struct LostMemberTests {
     }
   }
 
-  @Test("The hour after a loss costs about 220 lookups in a cluster of any size", arguments: [10, 1000])
+  @Test(
+    "The hour after a loss costs about 220 lookups in a cluster of any size",
+    arguments: [10, LongTests.size(100, long: 1000)])
   func cost(size: Int) {
     let lookups = (0..<size).reduce(0) { $0 + lookupsAfterLoss(others: size - 1, seed: UInt64($1)).count }
     #expect((170...270).contains(lookups))
@@ -75,7 +77,7 @@ struct LostMemberTests {
 
   @Test("Twelve nodes take turns, so one of them looks soon after any moment", arguments: [(20, 1), (120, 6)])
   func turns(moment: Int, meanWait: Int) {
-    #expect(waits(from: moment).reduce(.zero, +) / 40 < .seconds(meanWait))
+    #expect(waits(from: moment).reduce(.zero, +) / Self.clusters < .seconds(meanWait))
   }
 
   @Test("In the first minute, no cluster waits five seconds for a lookup", arguments: [25, 45, 58])
@@ -83,11 +85,17 @@ struct LostMemberTests {
     #expect(waits(from: moment).filter { $0 >= .seconds(4.5) } == [])
   }
 
-  /// Returns the time from a moment after a loss to the next lookup, for each of 40 clusters of twelve.
+  private static let clusters = LongTests.size(8, long: 40)
+
+  /// The times of the lookups after a loss, for each of some clusters of twelve.
+  private static let lookupsByCluster: [[Duration]] = (0..<clusters).map { cluster in
+    (0..<12).flatMap { Self().lookupsAfterLoss(others: 11, seed: UInt64(cluster * 12 + $0)) }
+  }
+
+  /// Returns the time from a moment after a loss to the next lookup, for each cluster.
   private func waits(from moment: Int) -> [Duration] {
-    (0..<40).map { cluster in
-      let times = (0..<12).flatMap { lookupsAfterLoss(others: 11, seed: UInt64(cluster * 12 + $0)) }
-      return times.map { $0 - .seconds(moment) }.filter { $0 >= .zero }.min() ?? .seconds(3600)
+    Self.lookupsByCluster.map { times in
+      times.map { $0 - .seconds(moment) }.filter { $0 >= .zero }.min() ?? .seconds(3600)
     }
   }
 
@@ -154,15 +162,18 @@ struct LostMemberTests {
     return loop.lookups(in: loop.actions).count
   }
 
-  @Test("A member that flaps causes twenty checks, and then one a minute", arguments: [1, 7, 30, 100], [60, 900])
+  @Test(
+    "A member that flaps causes twenty checks, and then one a minute",
+    arguments: LongTests.sample([1, 7, 30, 100], step: 2), [60, 900])
   func flapping(period: Int, interval: Int) {
     #expect((65...82).contains(lookupsWhileFlapping(every: period, others: 2, interval: interval, seed: 1)))
   }
 
   @Test("In a large cluster, about eight nodes take part in each of them")
   func largeCluster() {
-    // A tenth of a cluster of 400 nodes.
-    let lookups = (0..<40).reduce(0) { $0 + lookupsWhileFlapping(every: 30, others: 400, seed: UInt64($1)) }
+    // A tenth of the nodes.
+    let size = LongTests.size(100, long: 400)
+    let lookups = (0..<size / 10).reduce(0) { $0 + lookupsWhileFlapping(every: 30, others: size, seed: UInt64($1)) }
     #expect((5 * 75...11 * 75).contains(lookups * 10))
   }
 }

@@ -139,15 +139,15 @@ extension TestLoop {
 
   /// Everything that decides about the next phase, without times and numbers.
   fileprivate var state: String {
-    let search = machine.search
+    let (search, status, times) = (machine.search, status, machine.timers)
     let lookups = search.entries.all.map { "\($0.isRunning) \($0.hasAnswered) \($0.hasFailed)" }
     let facts = [
       status.hasGivenUp, status.counters.isolations > 0, search.hasUnfinishedSeeds, search.seeds.joinPort == nil,
       status.liveMembers > 0, search.seeds.counts.possibleMembers > 0, machine.loop.phase == .joined(isPassive: true),
       machine.joined?.isChecking == true, search.hasReportedTooEarly,
     ]
-    let timers = RetryJoinTimer.allCases.filter { machine.timers[$0] != nil }
-    return "\(phaseName) \(phase) \(lookups) \(facts) \(timers)"
+    let timers = RetryJoinTimer.allCases.filter { times[$0] != nil }
+    return "\(phaseName) \(status.phase) \(lookups) \(facts) \(timers)"
   }
 
   /// The first entry whose lookup runs.

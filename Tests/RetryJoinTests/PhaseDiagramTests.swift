@@ -3,7 +3,7 @@ import Testing
 
 @Suite("The phases in the documentation")
 struct PhaseDiagramTests {
-  @Test("docs/internals/architecture.md contains the current diagram")
+  @Test("docs/internals/architecture.md contains the current diagram", .slow)
   func diagram() throws {
     let diagram = PhaseDiagram.render()
     let part = DocumentPart("docs/internals/architecture.md", mark: "picture of the loop", fence: "mermaid")

@@ -59,7 +59,8 @@ struct TestLoop {
   }
 
   var nextTimer: (timer: RetryJoinTimer, at: ManualClock.Instant)? {
-    let timers = RetryJoinTimer.allCases.compactMap { timer in machine.timers[timer].map { (timer: timer, at: $0) } }
+    let times = machine.timers
+    let timers = RetryJoinTimer.allCases.compactMap { timer in times[timer].map { (timer: timer, at: $0) } }
     return timers.filter { $0.at != mutedTime }.min { $0.at < $1.at }
   }
 

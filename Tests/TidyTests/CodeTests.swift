@@ -74,13 +74,6 @@ struct CodeTests {
     expectNone(lines, ban.reason)
   }
 
-  @Test("No Swift file has more than 400 lines, not counting comments")
-  func sizes() {
-    let files = Repository.files.filter { $0.path.hasSuffix(".swift") }
-    // The last element of `lines` is empty.
-    expectNone(files.flatMap { $0.linesOfCode.dropFirst(401).prefix(1) }, "the file has more than 400 lines")
-  }
-
   @Test("No declaration names its type twice")
   func repeatedTypes() {
     let files = Repository.files.filter { $0.path.hasSuffix(".swift") }

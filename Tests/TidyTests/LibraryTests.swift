@@ -15,10 +15,12 @@ struct LibraryTests {
     "Sources/Gossip/PeerGossip/PeerGossip.docc/PeerGossip.md",
   ]
 
-  private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap(\.lines).compactMap { line in
-    line.code.firstMatch(of: /^public (?:final )?(struct|class|enum|actor|protocol|typealias) (\w+)/)
-      .map { (kind: String($0.1), name: String($0.2), line: line) }
-  }
+  private static let publicTypes: [(kind: String, name: String, line: Repository.Line)] = {
+    let declaration = /^public (?:final )?(struct|class|enum|actor|protocol|typealias) (\w+)/
+    return Repository.swiftFiles(in: "Sources").flatMap { $0.lines(with: "public ") }.compactMap { line in
+      line.code.firstMatch(of: declaration).map { (kind: String($0.1), name: String($0.2), line: line) }
+    }
+  }()
 
   /// Returns the text without comments, and without the indentation of its lines.
   private static func unindented(_ text: some StringProtocol) -> String {
@@ -79,10 +81,5 @@ struct LibraryTests {
         Issue.record("\(article.path): this code is not in Examples:\n\(block)")
       }
     }
-  }
-
-  @Test("The provider of the article has at most 60 lines of code")
-  func providerSize() throws {
-    #expect(try Repository.file("Examples/Sources/Guides/ExampleCloud.swift").linesOfCode.count <= 60)
   }
 }

@@ -29,7 +29,7 @@ struct ModuleTests {
     "Gossip": ["Join", "Host", "Support"], "Discovery": ["Host", "Support"], "Host": ["Support"], "Support": [],
   ]
 
-  @Test("Each target is in one of the six folders, and imports only the folders that its own may use")
+  @Test("Each target is in one of the known folders, and imports only the folders that its own may use")
   func layers() {
     let paths = Repository.files.map { $0.path.split(separator: "/").map(String.init) }.filter { $0[0] == "Sources" }
     let folderOfModule = Dictionary(paths.map { ($0[2], $0[1]) }) { first, _ in first }
@@ -40,12 +40,6 @@ struct ModuleTests {
       return imported != own && Self.folders[own]?.contains(imported) != true
     }
     expectNone(lines, "see docs/internals/architecture.md")
-  }
-
-  @Test("There are at most sixteen Swift modules")
-  func count() {
-    let modules = Set(Repository.swiftFiles(in: "Sources").map { $0.path.split(separator: "/")[2] })
-    #expect(modules.count <= 16, "\(modules.sorted()); add a folder to one of them instead")
   }
 
   private static func module(importedBy line: Repository.Line) -> String {

@@ -26,9 +26,6 @@ enum Repository {
       }
     }
 
-    /// The lines that are not only a comment.
-    var linesOfCode: [Line] { lines.filter { $0.text.isEmpty || !$0.code.isEmpty } }
-
     /// Returns the lines that contain a string. `strstr` is faster than `contains`, and most files have no such line.
     func lines(with string: String) -> [Line] {
       strstr(text, string) == nil ? [] : lines.filter { strstr($0.text, string) != nil }

@@ -26,30 +26,29 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
-# Options for a faster first build. One compiler reads each module once, instead of one for each batch of files and
-# another for the interface. SwiftPM needs the index to find tests, but not that of the system's modules.
-lean_options=(-debug-info-format none)
-for option in -wmo -disable-batch-mode -no-emit-module-separately-wmo -num-threads 2 -index-ignore-system-modules; do
-  lean_options+=(-Xswiftc "$option")
-done
-
-# The options of each build in .build, where a change of options compiles everything again. With LEAN_BUILD=0, they are
-# SwiftPM's defaults.
-case ${LEAN_BUILD:-1} in
-  0) debug_options=() ;;
-  1) debug_options=("${lean_options[@]}") ;;
-  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 for SwiftPM's default options" ;;
-esac
-
-# Builds, but fails if a target imports a module on which it does not depend.
-# Huge pages save the compiler page faults.
-checked_build() {
-  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} \
-    scripts/swift build --explicit-target-dependency-import-check error "$@"
+# Builds. With WARNINGS_AS_ERRORS=1, also fails if a target imports a module on which it does not depend.
+# Huge pages save the compiler page faults, and the larger cache saves it searches for free memory.
+swift_build() {
+  local check=()
+  if [ "${WARNINGS_AS_ERRORS:-}" = 1 ]; then check=(--explicit-target-dependency-import-check error); fi
+  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000} \
+    scripts/swift build "${check[@]}" "$@"
 }
 
-# Makes a debug build. All scripts use the same options, so that none compiles again what another has built.
-swift_build() { checked_build "${debug_options[@]}" "$@"; }
+# The folder of the debug build, and further options for the build of the tests. The sanitizers change both.
+build_folder=.build
+test_build_options=()
+
+# build_tests TARGET...: builds these test targets and no others.
+build_tests() {
+  local what=(--product dkronPackageTests)
+  # These start the program, which is no part of that product.
+  if [[ " $* " =~ \ (EndToEnd|Integration)Tests\  ]]; then what=(--build-tests); fi
+  DKRON_TEST_TARGETS="$*" swift_build "${what[@]}" --scratch-path "$build_folder" "${test_build_options[@]}"
+}
+
+# swift_test OPTION...: runs the tests of the last `build_tests`. Starting them through SwiftPM would take seconds.
+swift_test() { NO_COLOR=1 "$build_folder/debug/dkronPackageTests.xctest" --testing-library swift-testing "$@"; }
 
 # compiler_options MODULE: prints the target of a built module, and the options that find its imports.
 compiler_options() {
@@ -71,7 +70,7 @@ extract_release() {
 build_release() {
   local folder="$root/.build-releases/$1"
   extract_release "$1" &&
-    scripts/swift build --disable-index-store "${lean_options[@]}" --package-path "$folder" --product dkron &&
+    scripts/swift build --disable-index-store --package-path "$folder" --product dkron &&
     cp "$folder/.build/debug/dkron" "$folder/dkron"
 }
 

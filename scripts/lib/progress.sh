@@ -5,11 +5,22 @@
 # The seconds between two lines of progress in a log. On a terminal, one line changes each second.
 progress_interval=30
 
+# Whether the progress is a single line that changes.
+is_terminal=false
+if [[ -t 1 && ${TERM:-dumb} != dumb ]]; then is_terminal=true; fi
+
+# show TEXT: prints a line above the progress. A command inside `with_progress` may call it.
+show() {
+  if [ "$is_terminal" = true ]; then printf '\r\033[K' >&3; fi
+  printf '         %s\n' "$1" >&3
+}
+
 # last_step FILE: prints how many tests have ended while tests run, and otherwise the last line of the output.
-# Swift Testing queues all cases at once, and the end of a test waits behind them. So it reports no end until all cases
-# have had their turn, which can take minutes. Meanwhile, only the number of started cases grows.
+# Swift Testing queues all cases at once, and the end of a test waits behind them. Meanwhile, only the number of started
+# cases grows.
 last_step() {
   awk '
+    /^◇ Target / { target = $3 ": " }
     /^◇ Test run started/ { is_testing = 1; started = ended = failed = cases = 0; split("", running) }
     /^(✔|✘) Test run with / { is_testing = 0 }
     /^◇ Test case / { cases++ }
@@ -22,8 +33,8 @@ last_step() {
     NF && !/^remark: / { last = $0 }
     function name(ending, text) { text = $0; sub(/^[^ ]+ Test /, "", text); sub(ending, "", text); return text }
     END {
-      if (is_testing) last = ended " of " started " tests have ended, " failed " failed"
-      if (is_testing && started - ended > 3) last = last "; " cases " test cases have started"
+      if (is_testing) last = target ended " of " started " tests have ended, " failed " failed"
+      if (is_testing && started - ended > 3) last = last "; " cases " cases began"
       if (is_testing && started - ended <= 3) for (test in running) if (running[test] > 0) last = last "; " test " runs"
       gsub(/[\001-\037\177]/, " ", last)
       print last
@@ -34,13 +45,13 @@ last_step() {
 with_progress() {
   : >"$1"
   # Nothing is written into the pipe. It only closes when the command has ended.
-  { "${@:2}" 2>&1 | cat >>"$1"; } | print_progress "$1"
+  { { "${@:2}" 2>&1 | cat >>"$1"; } | print_progress "$1"; } 3>&1
 }
 
 # print_progress FILE: prints the time and the last step, again and again until the input closes.
 print_progress() {
   local start=$SECONDS interval=$progress_interval format='%4d:%02d  %.300s\n' ending='' elapsed
-  if [[ -t 1 && ${TERM:-dumb} != dumb ]]; then
+  if [ "$is_terminal" = true ]; then
     interval=1
     ending='\r\033[K'
     format="$ending%4d:%02d  %.70s"
@@ -61,7 +72,7 @@ print_failures() {
     # The arguments of a test case can have several lines.
     /^◇ Test case / { is_case = 1 }
     is_case { is_case = !/ started\.$/; next }
-    /^(◇|✔|➜|✘ Suite .* failed after|\[[0-9]+\/[0-9]+\] |remark: |summary: [0-9T])/ { next }
+    /^(◇|✔|➜|✘ Suite .* failed after|\[[0-9]+\/[0-9]+\] |remark: |summary: ([0-9T]|failed))/ { next }
     /^(Fetch(ing|ed)|Comput(ing|ed)|Creating working copy|Working copy of) / { next }
     { lines[++count] = substr($0, 1, 2000) }
     END {

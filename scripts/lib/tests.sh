@@ -2,70 +2,73 @@
 # Selects and runs built tests. scripts/test sources this file, and defines `logs`, a temporary folder.
 # shellcheck disable=SC2154
 
-# Without stdbuf, SwiftPM holds back the last lines, which show the progress.
-swift_test() { stdbuf -oL scripts/swift test --skip-build --disable-xctest "$@"; }
+# Prints the targets of the stage `tests`. The slowest is the last, so that most results arrive early.
+default_targets() {
+  basename -a Tests/*Tests | grep -vxE '(EndToEnd|Integration)Tests'
+  echo EndToEndTests
+}
 
-# tests_in FOLDER...: prints a pattern for the suites in these folders of Tests/EndToEndTests. A file has the name of its
-# suite: ProgramTests+Ageing.swift contains ProgramTests/Ageing.
+# tests_in FOLDER...: prints a pattern for the suites in these folders of Tests/IntegrationTests. A file has the name of
+# its suite: ProgramTests+Ageing.swift contains ProgramTests/Ageing.
 tests_in() {
-  printf '^EndToEndTests\\.(%s)(/|$)' \
-    "$(cd Tests/EndToEndTests && find "$@" -name '*.swift' -exec basename -s .swift {} + | tr + / | paste -sd '|')"
+  printf '^IntegrationTests\\.(%s)(/|$)' \
+    "$(cd Tests/IntegrationTests && find "$@" -name '*.swift' -exec basename -s .swift {} + | tr + / | paste -sd '|')"
 }
 
-# read_events FILTER: applies a filter of jq to each event of the last run of `run_tests`.
-read_events() { jq -r ".payload | $1" "$logs/.events"; }
+# read_events KIND FILTER: applies a filter of jq to each event of this kind in the last run of `run_once`.
+read_events() { { grep -F "\"$1\"" "$logs/.events" || true; } | jq -r ".payload | select(.kind == \"$1\") | $2"; }
 
-# How many tests may have a second try, in all stages together. Stages run in subshells, so a file counts them.
-second_tries=2
-
-# uses_other_program ID: whether a test of the last run has started Serf, or needs another server or Dkron.
-uses_other_program() { grep -qxF -- "$1" "$logs/.serf" || [[ $1 =~ $(tests_in Servers Dkron) ]]; }
-
-# try_again ID...: runs each failed test alone, if all may have a second try. Fails unless they pass.
-try_again() {
-  local id
-  for id in "$@"; do uses_other_program "$id" || return 1; done
-  printf '%s\n' "$@" >>"$logs/.tried"
-  if (($(wc -l <"$logs/.tried") > second_tries)); then
-    printf 'error: no second try, because more than %d tests have failed\n' "$second_tries"
-    return 1
-  fi
-  for id in "$@"; do
-    printf '\nRunning again: %s\n' "$id"
-    # In the filter, a dot replaces each special character of the ID. The ID stays unique, because it contains the line
-    # of the test. An issue of a whole suite has no such ID, so no test runs, and the issue counts as a second failure.
-    swift_test --no-parallel --filter "^${id//[^a-zA-Z0-9\/:]/.}\$" | tee "$logs/.again" &&
-      grep -q 'Test run with 1 test .*passed' "$logs/.again" || return 1
-    printf 'summary: flaky: %s\n' "$id"
-  done
-}
-
-# run_tests OPTION...: runs tests. Fails if one fails, and `try_again` does not help, or if none was selected.
-run_tests() {
-  local status=0 summary failures=()
+# run_once OPTION...: runs tests in one process, and sets `outcome` to a sentence about them. Fails if one fails, or if
+# none was selected.
+run_once() {
+  local status=0
   : >"$logs/.events"
-  : >"$logs/.serf"
-  SERF_TEST_LIST=$logs/.serf swift_test "$@" --event-stream-output-path "$logs/.events" --event-stream-version 0 ||
-    status=$?
-  summary=$(read_events 'select(.kind == "runEnded").messages[0].text')
-  if [ -z "$summary" ] || [[ $summary == *" with 0 tests "* ]]; then
+  swift_test "$@" --event-stream-output-path "$logs/.events" --event-stream-version 0 3>&- || status=$?
+  outcome=$(read_events runEnded '.messages[0].text')
+  if [ -z "$outcome" ] || [[ $outcome == *" with 0 tests "* ]]; then
     # The process crashed, or a test called exit(), possibly with status 0.
-    printf 'error: no test was selected, or the test process ended early\n'
+    outcome='no test was selected, or the test process ended early'
+    printf 'error: %s\n' "$outcome"
     return 1
   fi
-  read_events 'select(.kind == "testSkipped" and (.testID | contains(".swift:"))).messages[0].text' |
-    sed -E 's/^Test .* skipped:? ?//' | sort | uniq -c | sed -E 's/^ *([0-9]+) /summary: \1 skipped: /'
-
-  mapfile -t failures < <(
-    read_events 'select(.kind == "issueRecorded" and .messages[0].symbol == "fail").testID' | sort -u)
-  if ((${#failures[@]} > 0)); then
-    if try_again "${failures[@]}"; then
-      status=0
-      summary=${summary/failed after*/passed, ${#failures[@]} of them flaky.}
-    else
-      printf 'error: failed: %s\n' "${failures[@]}"
-    fi
-  fi
-  printf 'summary: %s\n' "$summary"
+  read_events testSkipped 'select(.testID | contains(".swift:")).messages[0].text' |
+    sed -E 's/^Test .* skipped:? ?//' >>"$logs/.skipped"
+  read_events issueRecorded 'select(.messages[0].symbol == "fail") | "error: failed: \(.testID)"' | sort -u
   return "$status"
+}
+
+# summarize TEXT: prints the summary of a stage, and how many of its tests were skipped for each reason.
+summarize() {
+  touch "$logs/.skipped"
+  sort "$logs/.skipped" | uniq -c | sed -E 's/^ *([0-9]+) /summary: \1 skipped: /'
+  rm "$logs/.skipped"
+  printf 'summary: %s\n' "$1"
+}
+
+# run_tests OPTION...: runs tests like `run_once`, and prints their summary.
+run_tests() {
+  local status=0 outcome
+  run_once "$@" || status=$?
+  summarize "$outcome"
+  return "$status"
+}
+
+# Further options for each run of `run_targets`.
+target_options=()
+
+# run_targets SELECTION...: runs one target after the other, and shows each result at once. A selection is the name of
+# a target. A dot and a pattern for the rest of a test's ID may follow it.
+#
+# Swift Testing starts all tests of a process at once, and reports no end until each has had its turn.
+run_targets() {
+  local selection pattern outcome count=0 failed=()
+  for selection in "$@"; do
+    printf '◇ Target %s\n' "$selection"
+    pattern=${selection#"${selection%%.*}"}
+    run_once --filter "^${selection%%.*}\\.${pattern:+.*(${pattern#.})}" "${target_options[@]}" || failed+=("$selection")
+    show "$selection: ${outcome#Test run with }"
+    if [[ $outcome =~ with\ ([0-9]+)\ test ]]; then count=$((count + BASH_REMATCH[1])); fi
+  done
+  if [ ${#failed[@]} = 0 ]; then summarize "$count tests passed"; else summarize "failed: ${failed[*]}"; fi
+  [ ${#failed[@]} = 0 ]
 }

@@ -56,7 +56,9 @@ struct ViewTests {
     }
   }
 
-  @Test("Each view names the cause of a mistake, and says nothing false", arguments: mistakes)
+  @Test(
+    "Each view names the cause of a mistake once, and says nothing false",
+    arguments: LongTests.sample(mistakes, step: 4))
   func mistake(_ situation: Situation) throws {
     let views = try Views(situation)
     let worst = try #require(situation.worst)
@@ -75,11 +77,11 @@ struct ViewTests {
       views.doctor.diagnosis.severity ?? .note <= worst.severity)
     #expect(views.doctor.problems.isEmpty == (!isProblem && !views.status.isOutside))
     #expect(views.texts["doctor"]?.contains("No problem found") == false)
+    expectNoRepetition(of: situation, in: views)
   }
 
-  @Test("doctor has one finding for each mistake, and no view prints a remedy twice", arguments: mistakes)
-  func once(_ situation: Situation) throws {
-    let views = try Views(situation)
+  /// Checks that doctor has one finding for each mistake, and that no view prints a remedy twice.
+  private func expectNoRepetition(of situation: Situation, in views: Views) {
     let findings = views.doctor.diagnosis.findings
     let text = DoctorText(views.doctor).text
     #expect(findings.count { $0.severity != .note } == situation.mistakeCount, "\(text)")
@@ -93,7 +95,7 @@ struct ViewTests {
 
   @Test(
     "A seed that is down does not displace a fault of the servers from the headline",
-    arguments: Situation.serverMistakes)
+    arguments: LongTests.sample(Situation.serverMistakes, step: 4))
   func headline(_ situation: Situation) throws {
     let views = try Views(situation)
     #expect(views.doctor.diagnosis.headline == views.status.diagnosis.headline)
@@ -137,7 +139,7 @@ struct ViewTests {
 
   @Test(
     "Each view is calm if all is well, and no alarm was raised on the way",
-    arguments: Situation.healthy + Situation.harmlessChanges)
+    arguments: LongTests.sample(Situation.healthy + Situation.harmlessChanges, step: 2))
   func healthy(_ situation: Situation) throws {
     let views = try Views(situation)
     expect(situation, in: views.texts)

@@ -6,6 +6,7 @@ import Testing
 
 @testable import GossipCore
 @testable import PeerGossip
+@testable import ProgramTestKit
 
 @Suite("Conformance: a node with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipNodeConformanceTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import GossipCore
 @testable import PeerGossip
+@testable import ProgramTestKit
 
 @Suite("Conformance: packets and streams of memberlist", .realTime, .ownAddresses, .needsSerf)
 struct GossipWireConformanceTests {

@@ -3,6 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+@testable import ProgramTestKit
+
 @Suite("Conformance: nodes on separate hosts", .realTime, .needsSerf, .needsNetworkNamespaces)
 struct HostConformanceTests {
   @Test("Serf: the address of an agent that listens on all addresses is shown as IPv4")

@@ -3,6 +3,7 @@ import JoinTestKit
 import Testing
 
 @testable import JoinDrivers
+@testable import ProgramTestKit
 
 @Suite("Conformance: Serf's RPC protocol", .realTime, .ownAddresses, .needsSerf)
 struct SerfRPCConformanceTests {

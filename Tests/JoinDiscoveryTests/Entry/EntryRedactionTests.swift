@@ -117,7 +117,7 @@ struct EntryRedactionTests {
     ]
     for entry in entries {
       let secret = try #require(entry.firstRange(of: canary))
-      for index in entry.indices where !secret.contains(index) {
+      for index in LongTests.sample(entry.indices, step: 5) where !secret.contains(index) {
         let doubled = String(repeating: entry[index], count: 2)
         for replacement in ["", doubled, "'", "\"", " ", "=", "\\", "x"] {
           var misspelled = entry

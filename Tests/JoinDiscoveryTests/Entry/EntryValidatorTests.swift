@@ -185,7 +185,7 @@ struct EntryValidatorTests {
       DummyProvider.declaration.options.flatMap { [$0.key] + $0.aliases }.filter { !$0.hasSuffix(".") } + ["provider"]
     // In a shorter key, one letter can make another word.
     for key in keys where key.count > 3 {
-      for misspelled in Self.misspellings(of: key) where !keys.contains(misspelled) {
+      for misspelled in LongTests.sample(Self.misspellings(of: key), step: 7) where !keys.contains(misspelled) {
         let text =
           key == "provider"
           ? "\(misspelled)=dummy tag_key=a tag_value=b" : "provider=dummy \(misspelled)=x"

@@ -92,17 +92,21 @@ final class FakeSerfAgent: Sendable {
 
   /// Stops listening, and closes all connections.
   func stop() async throws {
-    let (listener, connections) = state.change { state in
-      defer { state.connections = [:] }
-      return (state.listener, state.connections.values)
+    try? await state.current.listener?.close()
+    await closeConnections()
+  }
+
+  /// Closes all connections. To a client, that looks like a quick restart.
+  func closeConnections() async {
+    for connection in state.change({ Swift.exchange(&$0.connections, with: [:]).values }) {
+      try? await connection.close()
     }
-    try? await listener?.close()
-    for connection in connections { try? await connection.close() }
   }
 
   /// Starts to listen. After a restart, the port is the same.
   func start() async throws {
-    let port = Int(address.port ?? 0)
+    // While the agent is stopped, the kernel could give a port of its own choice to another socket.
+    let port = try address.port ?? FreePort.find()
     let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelInitializer { channel in
@@ -110,11 +114,10 @@ final class FakeSerfAgent: Sendable {
           try channel.pipeline.syncOperations.addHandler(Connection(agent: self, channel: channel))
         }
       }
-      .bind(host: "127.0.0.1", port: port).get()
-    let bound = listener.localAddress?.port.flatMap { UInt16(exactly: $0) }
+      .bind(host: "127.0.0.1", port: Int(port)).get()
     state.change { state in
       state.listener = listener
-      state.port = bound
+      state.port = port
     }
   }
 

@@ -153,9 +153,8 @@ struct SerfMembershipTests {
       let before = agent.requests.count { $0.command == "tags" }
       try await driver.setTags(["dc": "y"])
       #expect(agent.requests.count { $0.command == "tags" } == before, "the tags are the same")
-      try await agent.stop()
+      await agent.closeConnections()
       agent.change { $0.members = [tagged] }
-      try await agent.start()
       while let event = await events.next() {
         if case .unavailable = event { break }
       }

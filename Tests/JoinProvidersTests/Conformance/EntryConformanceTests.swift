@@ -113,7 +113,9 @@ import Testing
     "triton": ["SSH_AUTH_SOCK"],
   ]
 
-  @Test("A private key in any option or environment variable is never shown", arguments: ConformanceCase.all)
+  @Test(
+    "A private key in any option or environment variable is never shown",
+    arguments: LongTests.sample(ConformanceCase.all, step: 4))
   func misplacedPrivateKey(_ testCase: ConformanceCase) async throws {
     let key = "-----BEGIN PRIVATE KEY-----\ncanary\n-----END PRIVATE KEY-----"
     let options = try declaration(of: testCase.provider).options

@@ -54,7 +54,7 @@ import Testing
 
   @Test(
     "The response decides how often a list request is sent, and which error is reported",
-    arguments: ConformanceCase.all, failures)
+    arguments: ConformanceCase.all, LongTests.sample(failures, step: 3))
   func list(_ testCase: ConformanceCase, _ failure: Failure) async throws {
     let service = FakeService(testCase) { _, request in failure.response(request, testCase) }
     let lookup = try await ConformanceLookup(service)
@@ -78,7 +78,7 @@ import Testing
     #expect(lookup.listRequestCount == 2)
   }
 
-  @Test("A lookup fails if any of its requests fails", arguments: ConformanceCase.all)
+  @Test("A lookup fails if any of its requests fails", arguments: LongTests.sample(ConformanceCase.all, step: 8))
   func anyRequest(_ testCase: ConformanceCase) async throws {
     let requests = try await ConformanceLookup(FakeService(testCase)).requests
     for position in requests.indices
@@ -93,7 +93,9 @@ import Testing
     }
   }
 
-  @Test("A shortened error message contains no part of a secret", arguments: ConformanceCase.all)
+  @Test(
+    "A shortened error message contains no part of a secret", arguments: LongTests.sample(ConformanceCase.all, step: 12)
+  )
   func shortenedSecret(_ testCase: ConformanceCase) async throws {
     // Each `ConformanceLookup` checks that no output contains `canary`.
     // The dashes move the secret through the message, past the position where long messages are cut off.

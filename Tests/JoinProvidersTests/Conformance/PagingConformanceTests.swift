@@ -67,7 +67,7 @@ import Testing
     #expect(lookup.listRequestCount == 2)
   }
 
-  @Test("An endless list is an error", arguments: ConformanceCase.paged)
+  @Test("An endless list is an error", arguments: LongTests.sample(ConformanceCase.paged, step: 12))
   func endless(_ testCase: ConformanceCase) async throws {
     let service = FakeService(testCase) { index, _ in .page(["10.0.0.1"], nextToken: "page-\(index)") }
     let lookup = try await ConformanceLookup(service)

@@ -97,7 +97,7 @@ import Testing
       ("top:\n  children:\n", "    g%: {hosts: {w%: {ansible_host: $}}}\n", "", "path=top"),
     ])
   func longList(head: String, row: String, tail: String, options: String) async {
-    let addresses = (0..<12_000).map { "10.1.\($0 / 250).\($0 % 250 + 1)" }
+    let addresses = (0..<LongTests.size(1000, long: 12_000)).map { "10.1.\($0 / 250).\($0 % 250 + 1)" }
     let rows = addresses.enumerated().flatMap { index, address in
       row.flatMap { $0 == "$" ? address : $0 == "%" ? String(index) : String($0) }
     }
@@ -107,7 +107,7 @@ import Testing
   }
 
   @Test(
-    "A list with too many hosts is an error, even if they have no address",
+    "A list with too many hosts is an error, even if they have no address", .slow,
     arguments: [("", "null,", "null"), ("[", "null,", #""a"]"#), ("[a]\nw[0:99999]-[0:99999]", "", "")])
   func tooLong(head: String, row: String, tail: String) async {
     let result = await ListResult(head + String(repeating: row, count: 250_000) + tail)

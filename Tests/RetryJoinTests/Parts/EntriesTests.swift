@@ -74,10 +74,10 @@ struct EntriesTests {
     #expect(entries.startLookup(of: 0, isRetry: true, at: .at(1)) == .held)
   }
 
-  // If each event walked through all entries, this would take many minutes instead of seconds.
-  @Test("An attempt and a reload cope with 5,000 entries", arguments: [false, true])
+  // If each event walked through all entries, the long test would take many minutes instead of seconds.
+  @Test("An attempt and a reload cope with thousands of entries", arguments: [false, true])
   func many(isJoined: Bool) {
-    let names = (0..<5000).map { "entry \($0)" }
+    let names = (0..<LongTests.size(1000, long: 5000)).map { "entry \($0)" }
     var loop = TestLoop.started(names)
     if isJoined { loop.send(.members(live: 1)) }
     for index in names.indices {

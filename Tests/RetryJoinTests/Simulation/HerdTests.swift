@@ -8,7 +8,7 @@ import Testing
 @Suite("The load of many nodes")
 struct HerdTests {
   /// Returns the state of nodes three minutes after they started together.
-  private func herd(_ answer: LoopSimulation.Answer, seed: UInt64 = 1, count: Int = 1000) -> LoopSimulation {
+  private func herd(_ answer: LoopSimulation.Answer, seed: UInt64 = 1, count: Int) -> LoopSimulation {
     var herd = LoopSimulation(count, seed: seed) { _, _, _ in answer }
     for node in 0..<count { herd.start(node) }
     herd.run(for: .seconds(180))
@@ -16,16 +16,18 @@ struct HerdTests {
   }
 
   @Test(
-    "After a minute, a thousand nodes without a cluster make one lookup an interval each, at different times",
-    arguments: [true, false])
+    "After a minute, many nodes without a cluster make one lookup an interval each, at different times",
+    arguments: LongTests.sample([true, false], step: 2))
   func rate(isAlone: Bool) {
-    let herd = herd(isAlone ? .seeds([]) : .fails(.unreachable))
+    let count = LongTests.size(200, long: 1000)
+    let herd = herd(isAlone ? .seeds([]) : .fails(.unreachable), count: count)
     let perSecond = herd.lookupsPerSecond(in: 60..<180)
     let mean = Double(perSecond.reduce(0, +)) / Double(perSecond.count)
-    #expect(mean < 1.1 / 30 * 1000)
+    #expect(mean < 1.1 / 30 * Double(count))
     // Without a lower bound, loops that have stopped would pass.
-    #expect(mean > 0.9 / 30 * 1000)
-    #expect(Double(perSecond.max() ?? 0) <= 2.5 * mean)
+    #expect(mean > 0.9 / 30 * Double(count))
+    // With few nodes, chance alone makes higher peaks.
+    #expect(Double(perSecond.max() ?? 0) <= max(2.5 * mean, mean + 5 * mean.squareRoot()))
   }
 
   @Test("A refused password causes one warning, and two lookups in ten minutes")
@@ -48,7 +50,9 @@ struct HerdTests {
     #expect(history(3) != history(4))
   }
 
-  @Test("A cluster of any size makes about eight lookups an interval", arguments: [10, 1000, 10000])
+  @Test(
+    "A cluster of any size makes about eight lookups an interval",
+    arguments: LongTests.size([10, 200], long: [10, 1000, 10000]))
   func rejoinChecks(size: Int) {
     let interval = Duration.seconds(900)
     var cluster = LoopSimulation(size, seed: 5) { _, _, _ in .seeds([]) }

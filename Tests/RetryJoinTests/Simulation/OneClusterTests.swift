@@ -14,7 +14,7 @@ struct OneClusterTests {
   /// The random seeds, one per simulation. `scripts/simulate joins` sets their number.
   private static let seeds: Range<UInt64> = {
     let count = ProcessInfo.processInfo.environment["DKRON_SIMULATED_JOINS"].flatMap(UInt64.init)
-    return 0..<(count ?? (LongTests.areEnabled ? 300 : 20))
+    return 0..<(count ?? LongTests.size(20, long: 300))
   }()
 
   /// Returns nodes that start within 20 seconds. At first, lookups may fail, and find only some of the nodes.

@@ -9,7 +9,7 @@ import Testing
 struct RejoinSimulationTests {
   @Test(
     "Two clusters merge within a rejoin interval after the entries of each begin to lead to the other",
-    arguments: UInt64(0)..<20)
+    arguments: UInt64(0)..<LongTests.size(4, long: 20))
   func newAddresses(seed: UInt64) {
     let size = Int(3 + seed % 4)
     // The new addresses begin at 100 for the first cluster, and at 200 for the second one.
@@ -47,7 +47,7 @@ struct RejoinSimulationTests {
 
   @Test(
     "Workers that still see each other find new servers within seconds after the old ones have failed",
-    arguments: [2, 12, 300], UInt64(0)..<3)
+    arguments: [2, 12, LongTests.size(40, long: 300)], UInt64(0)..<3)
   func newServers(workers: Int, seed: UInt64) {
     let (old, new) = (workers..<(workers + 3), (workers + 3)..<(workers + 6))
     var cluster = LoopSimulation(workers + 6, seed: seed) { _, time, _ in

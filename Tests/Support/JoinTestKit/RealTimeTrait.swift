@@ -15,7 +15,7 @@ package struct RealTimeTrait: SuiteTrait, TestTrait, TestScoping {
   }
 
   /// How many tests wait at the same time.
-  private static let places: Int = min(4 * ProcessInfo.processInfo.activeProcessorCount, 16)
+  private static let places: Int = min(6 * ProcessInfo.processInfo.activeProcessorCount, 16)
   private static let machine: AwaitableValue<Machine> = AwaitableValue(Machine())
   /// A test that also inherits the trait from its suite must not wait for a second place.
   @TaskLocal private static var hasPlace: Bool = false
