@@ -3,28 +3,26 @@
 # The release workflow names the image that it has tested, by its digest.
 ARG SWIFT_IMAGE=swift:6.3-bookworm
 
-# Downloads the dependencies in a stage of its own. Docker repeats it only if the manifest changes.
-FROM ${SWIFT_IMAGE} AS resolve
-WORKDIR /build
-# The pattern allows a build without Package.resolved, which is not in the repository.
-COPY Package.swift Package.resolve[d] ./
-COPY scripts/swift scripts/
-RUN scripts/swift package --scratch-path .build-release resolve
-
-FROM resolve AS build
+FROM ${SWIFT_IMAGE} AS build
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
       libcurl4-openssl-dev libexpat1-dev libssl-dev libyaml-dev pkg-config zlib1g-dev \
  && rm -rf /var/lib/apt/lists/*
-COPY Sources Sources
-# The package manager needs the folders of all targets in the manifest, including the tests and the examples that they
-# link to.
-COPY Tests Tests
-COPY Examples Examples
+WORKDIR /build
+# The package has no test targets here, so it does not need their folders.
+ENV DKRON_TEST_TARGETS=""
+# The versions of the dependencies are chosen again only if the manifest changes. The pattern allows a build without
+# Package.resolved, which is not in the repository.
+COPY Package.swift Package.resolve[d] ./
+COPY scripts/swift scripts/
+RUN scripts/swift package resolve
 COPY scripts scripts
+COPY Sources Sources
 # The commit that `dkron version` shows. The history is not among the files of the build.
 ARG SOURCE_COMMIT
-RUN scripts/release
+# The build folder is a cache, so the next build compiles only the modules that a change affects.
+RUN --mount=type=cache,target=/build/.build-release,sharing=locked \
+    scripts/release && cp .build-release/release/dkron dkron
 
 FROM debian:bookworm-slim
 LABEL org.opencontainers.image.title="dkron" \
@@ -37,7 +35,7 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --system --uid 10001 --user-group --home-dir /var/lib/dkron --shell /usr/sbin/nologin dkron \
  && install --directory --owner dkron --group root --mode 770 /var/lib/dkron
-COPY --from=build /build/.build-release/release/dkron /usr/local/bin/dkron
+COPY --from=build /build/dkron /usr/local/bin/dkron
 # Kubernetes checks that the user is not root, and needs its number for this.
 USER 10001
 ENV DKRON_DATA_DIR=/var/lib/dkron

@@ -39,7 +39,7 @@ def build_images() -> None:
     # scripts/install has applied the RUN instruction to this base, because it needs a network.
     last_stage = "FROM " + Path("Dockerfile").read_text().split("\nFROM ")[-1]
     recipes = {"library/dkron": re.sub(r"^RUN (.*\\\n)*.*\n", "", last_stage, flags=re.MULTILINE)}
-    shell("install -D ../program context/build/.build-release/release/dkron; cp ../tools/bin/busybox context")
+    shell("install -D ../program context/build/dkron; cp ../tools/bin/busybox context")
     busybox = """
         FROM scratch
         COPY busybox /bin/
