@@ -127,7 +127,7 @@ class Agents:
     def __init__(self, settings: Settings, program: Program, variables: Mapping[str, str] | None = None) -> None:
         self._program = program
         self._environment = {**settings.environment, **(variables or {})}
-        self._folder = Path(tempfile.mkdtemp(dir=settings.scratch))
+        self.folder = Path(tempfile.mkdtemp(dir=settings.scratch))
         self._selector = selectors.DefaultSelector()
         self._agents: list[Agent] = []
 
@@ -154,7 +154,7 @@ class Agents:
         command = [*host, *program.agent_command(address, seeds)]
         process = subprocess.Popen(
             command if gate is None else ["sh", "-c", 'read -r line; exec "$@"', "sh", *command],
-            cwd=self._folder,
+            cwd=self.folder,
             env=self._environment,
             stdin=subprocess.DEVNULL if gate is None else gate,
             stdout=subprocess.PIPE,
@@ -198,7 +198,7 @@ class Agents:
     def ask_for_members(self, agent: Agent) -> set[str]:
         """Returns the live members that the `members` command prints, including the agent itself."""
         command = [*agent.host, *agent.program.members_command(agent.address)]
-        return agent.program.live_members(run(*command, folder=self._folder, environment=self._environment))
+        return agent.program.live_members(run(*command, folder=self.folder, environment=self._environment))
 
     def failure(self, agent: Agent, problem: str) -> BenchmarkError:
         message = f"cannot measure {agent.program.name}: the agent {agent.address} {problem}; its log ends with:"

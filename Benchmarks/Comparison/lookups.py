@@ -20,7 +20,7 @@ RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (5, 5), 100_000: (3,
 
 # The limits for each size. Debian's go-discover is from 2019, and needs more CPU than a current one.
 CPU_RATIO_TO_DEBIAN = {10: 1.1, 100: 0.6, 1_000: 0.2, 10_000: 0.15, 100_000: 0.15}
-CPU_RATIO_TO_CURRENT = {10: 1.5, 100: 1.0, 1_000: 0.4, 10_000: 0.3, 100_000: 0.3}
+CPU_RATIO_TO_CURRENT = {10: 1.3, 100: 1.0, 1_000: 0.4, 10_000: 0.3, 100_000: 0.3}
 CPU_RATIO_GOALS = {10: 0.5, 10_000: 0.1, 100_000: 0.1}
 PEAK_MEMORY = {
     10: Target(must=40, goal=25),

@@ -19,6 +19,7 @@ import lookups
 import page
 import scale
 import sidecar
+import status
 import throttling
 from harness import Settings, mounted, run, say
 from results import BenchmarkError, aligned
@@ -34,6 +35,7 @@ GROUPS = {
     "calls": calls.measure,
     "throttling": throttling.measure,
     "scale": scale.measure,
+    "status": status.measure,
     "dkron": builtin_join.measure,
     "tests": clean_clone.measure,
 }

@@ -5,6 +5,7 @@ import unittest
 from pathlib import Path
 
 from builtin_join import Results, grid, verdicts
+from clean_clone import Minutes, rows
 from cloud_figures import Figures, Usage
 from cloud_table import SOURCES, Peer, Source
 from harness import Settings
@@ -74,6 +75,12 @@ class LimitTests(unittest.TestCase):
             with self.subTest(is_debian=is_debian):
                 settings = Settings(Path(), Path(), Path(), has_debian_discover=is_debian)
                 self.assertEqual(any(row.is_failure for row in ec2_rows(settings, 10_000, costs)), is_debian)
+
+    def test_the_tests_fail_beyond_half_of_the_reference(self) -> None:
+        for cpu in (20, 20.1):
+            with self.subTest(cpu=cpu):
+                figures = rows(Minutes(10, cpu), reference=Minutes(20, 40), after_change=Minutes(1, 1))
+                self.assertEqual(any(row.is_failure for row in figures), cpu > 20)
 
     def test_a_row_fails_if_it_prints_that_it_misses_its_limit(self) -> None:
         for figure, verdict, is_failure in [(3, "1.5x: yes", False), (3.1, "1.5x: NO", True)]:
