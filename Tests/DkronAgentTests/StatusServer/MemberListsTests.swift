@@ -26,7 +26,7 @@ struct MemberListsTests {
 
   private static let members = [
     Member(name: "a", address: .own(1), port: 1, tags: ["note": "\u{202E}/\""]),
-    Member(name: "b", address: .own(2), port: 1, status: .failed),
+    Member(name: "b", address: IPAddress(#"fe80::1%a"b"#) ?? .own(2), port: 1, status: .failed),
     Member(name: "c", address: .own(3), port: 1, status: .left),
   ]
 
@@ -54,11 +54,11 @@ struct MemberListsTests {
     #expect(texts.write("a=1", "b=1", "c=1") == (#"["a=1","b=1","c=1"]"#, ["c=1"]))
   }
 
-  @Test("Each list is the same as if it were encoded in one piece, also with many ports")
+  @Test("Each list is the same as if it were encoded in one piece, whatever the port")
   func sameText() async throws {
     let all = Self.members.map { MemberStatus($0) }
     let lists = MemberLists { all }
-    for port in [1, 2, 1, 3, 4, 5, 6, 1, 6] as [UInt16] {
+    for port in [1, 9100, 1] as [UInt16] {
       let list = try await lists.members { true }
       #expect(try String(buffer: list.json) == StatusServer.jsonText(all) && list.count == 3)
       for (states, count) in [([.alive], 1), ([.alive, .failed], 2)] as [(Set<Member.Status>, Int)] {

@@ -12,9 +12,11 @@ struct JSONArrayCache<Element: Equatable & Sendable>: Sendable {
 
   /// Returns the array of the elements' documents. Throws `CancellationError` if the task is cancelled, or if
   /// `isWanted` returns false. The elements that were encoded until then stay in the cache.
+  ///
+  /// - Parameter embedding: completes the JSON of an element with what differs between arrays.
   mutating func array(
     of elements: [Element], name: (Element) -> String, while isWanted: () -> Bool,
-    document: (Element) -> some Encodable
+    document: (Element) -> some Encodable, embedding: (String, Element) -> String = { json, _ in json }
   ) throws -> ByteBuffer {
     if encoded.count > elements.count {
       let names = Set(elements.map(name))
@@ -25,13 +27,13 @@ struct JSONArrayCache<Element: Equatable & Sendable>: Sendable {
     for (index, element) in elements.enumerated() {
       if index > 0 { array.writeStaticString(",") }
       if let known = encoded[name(element)], known.element == element {
-        array.writeString(known.json)
+        array.writeString(embedding(known.json, element))
         continue
       }
       guard isWanted(), !Task.isCancelled else { throw CancellationError() }
       let json = try StatusServer.jsonText(document(element))
       encoded[name(element)] = (element, json)
-      array.writeString(json)
+      array.writeString(embedding(json, element))
     }
     array.writeStaticString("]")
     lastLength = array.readableBytes

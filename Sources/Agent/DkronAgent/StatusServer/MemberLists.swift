@@ -14,20 +14,10 @@ final class MemberLists: Sendable {
     let count: Int
   }
 
-  /// The number of ports whose targets stay encoded. Prometheus asks for one port in each job.
-  static let portLimit: Int = 4
-
   private struct Caches {
     var members: JSONArrayCache<MemberStatus> = .init()
-    /// The last one is that of the latest request.
-    var targets: [(port: UInt16, cache: JSONArrayCache<Member>)] = []
-
-    /// Removes the cache of a port, so that it can change without being copied. Makes room for its return.
-    mutating func takeTargets(of port: UInt16) -> JSONArrayCache<Member> {
-      if let index = targets.firstIndex(where: { $0.port == port }) { return targets.remove(at: index).cache }
-      if targets.count == MemberLists.portLimit { targets.removeFirst() }
-      return JSONArrayCache()
-    }
+    /// Only the labels of the targets, since each job of Prometheus may ask for another port.
+    var labels: JSONArrayCache<Member> = .init()
   }
 
   private let readMembers: @Sendable () async throws -> [MemberStatus]
@@ -52,9 +42,11 @@ final class MemberLists: Sendable {
   ) async throws -> List {
     try await inTurn(while: isWanted) { all, caches in
       let members = all.map(\.member).filter { states.contains($0.status) }
-      var cache = caches.takeTargets(of: port)
-      defer { caches.targets.append((port, cache)) }
-      let json = try cache.array(of: members, name: \.name, while: isWanted) { TargetGroup($0, port: port) }
+      let json = try caches.labels.array(of: members, name: \.name, while: isWanted) {
+        TargetGroup($0, port: port).labels
+      } embedding: { labels, member in
+        TargetGroup.json(labels: labels, target: HostPort(member.address, port: port))
+      }
       return List(json: json, count: members.count)
     }
   }

@@ -13,7 +13,7 @@ extension StatusServer {
       }
     }
     router.get("v1/members") { [connections] _, context in
-      let list = try await lists.members { connections.hasClient(context.channel) }
+      let list = try await Self.explainingStop { try await lists.members { connections.hasClient(context.channel) } }
       var response = Self.response(json: list.json)
       if let name = HTTPFields.Element.Name("X-Total-Count") { response.headers[name] = "\(list.count)" }
       return response
@@ -30,8 +30,22 @@ extension StatusServer {
       }
       // With failed members, Prometheus notices that their programs do not answer.
       let states: Set<Member.Status> = request.uri.queryParameters["failed"] == "true" ? [.alive, .failed] : [.alive]
-      let list = try await lists.targets(at: port, in: states) { connections.hasClient(context.channel) }
+      let list = try await Self.explainingStop {
+        try await lists.targets(at: port, in: states) { connections.hasClient(context.channel) }
+      }
       return Self.response(json: list.json)
+    }
+  }
+
+  /// Returns a list. If its work is stopped, throws an error for a client that may still be reading.
+  private static func explainingStop(_ body: () async throws -> MemberLists.List) async throws -> MemberLists.List {
+    do {
+      return try await body()
+    } catch is CancellationError {
+      let message =
+        "cannot finish the list: your side of the connection is closed, or the agent is stopping; keep the connection "
+        + "open until the response arrives"
+      throw HTTPError(.serviceUnavailable, message: message)
     }
   }
 }

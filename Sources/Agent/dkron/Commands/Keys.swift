@@ -7,11 +7,11 @@ struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keys", abstract: "List or change the gossip keys of all members.",
     discussion: """
-      To replace the key while the cluster runs, create a new one with 'dkron keygen'. Then run 'dkron keys install' \
-      and 'dkron keys use' with the new key, and 'dkron keys remove' with the ID of the old one. This also changes the \
-      keys of Serf agents in the cluster. Exit code 0: all live members have done it; 69: a member has not, or nothing \
-      was changed.
-      """.replacing("'dkron ", with: "'\(ProgramName.current) "),
+      To replace the key while the cluster runs, create a new one with '\(ProgramName.current) keygen'. Then run \
+      '\(ProgramName.current) keys install' and '\(ProgramName.current) keys use' with the new key, and \
+      '\(ProgramName.current) keys remove' with the ID of the old one. This also changes the keys of Serf agents in \
+      the cluster. Exit code 0: all live members have done it; 69: a member has not, or nothing was changed.
+      """,
     subcommands: [List.self, Install.self, Use.self, Remove.self])
 
   /// The options of all subcommands.

@@ -22,22 +22,23 @@ package enum ProcessLimits {
 
   private static let openFiles: __rlimit_resource = RLIMIT_NOFILE
 
-  /// The lowest `pids.max` of the control groups, and whether further groups may exist above those that the process
-  /// sees, as in a container. Read only once, since that needs a descriptor and takes a while.
+  /// The lowest `pids.max` of the control groups, and whether the process may have groups that it does not see, as in
+  /// a container. Read only once, since that needs a descriptor and takes a while.
   private static let groupLimit: (threads: Int, mayBeLower: Bool) = {
     // A line is `0::/path` with version 2 of the control groups, and `5:pids:/path` with version 1.
     let groups: [[Substring]] = ProcFile.fields(of: "/proc/self/cgroup", count: 1)
       .map { $0[0].split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false) }
       .filter { $0.count == 3 && ["", "pids"].contains($0[1]) }
-    let limits: [(depth: Int, text: Substring)] = groups.flatMap { group in
+    let limits: [Int] = groups.flatMap { group in
       let folders: [String] = group[2].split(separator: "/").map(String.init)
       return (0...folders.count).compactMap { depth in
         let path: String = folders.prefix(depth).reduce("/sys/fs/cgroup/" + String(group[1])) { $0 + "/" + $1 }
-        return ProcFile.fields(of: path + "/pids.max", count: 1).first.map { (depth, $0[0]) }
+        return ProcFile.fields(of: path + "/pids.max", count: 1).first.flatMap { Int($0[0]) }
       }
     }
-    // The topmost group of a machine has no such file.
-    return (limits.compactMap { Int($0.text) }.min() ?? .max, limits.contains { $0.depth == 0 })
+    func topHas(_ file: String) -> Bool { groups.contains { access("/sys/fs/cgroup/\($0[1])/\(file)", F_OK) == 0 } }
+    // Every group has the first file. The topmost one of the machine has neither of the others.
+    return (limits.min() ?? .max, !topHas("cgroup.procs") || topHas("pids.max") || topHas("cgroup.type"))
   }()
 
   /// Raises the limit of descriptors to `target`, as far as the system allows. Only a program does this, not a library.
@@ -67,8 +68,10 @@ package enum ProcessLimits {
 
   /// The number of threads that can start even if all threads of the machine count against the limit; 0 if unknown.
   private static var certainlyFreeThreads: Int {
-    // The fourth field has the running and all threads of the machine: `2/417`. Each stack needs address space.
-    guard !groupLimit.mayBeLower, Int(clamping: limit(of: RLIMIT_AS).rlim_cur) == .max,
+    // Their stacks count against these limits.
+    let hasMemoryLimit: Bool = [RLIMIT_AS, RLIMIT_DATA].contains { limit(of: $0).rlim_cur != .max }
+    // The fourth field has the running and all threads of the machine: `2/417`.
+    guard !groupLimit.mayBeLower, !hasMemoryLimit,
       let counts = ProcFile.fields(of: "/proc/loadavg", count: 4).first?[3],
       let all = Int(counts.drop { $0 != "/" }.dropFirst()), all > 0
     else { return 0 }

@@ -5,7 +5,7 @@ package import JoinPrimitives
 /// (https://prometheus.io/docs/prometheus/latest/http_sd/).
 package struct TargetGroup: Encodable, Sendable, Hashable {
   private let targets: [String]
-  private let labels: [String: String]
+  let labels: [String: String]
 
   /// Creates the target for a seed. Its label is the name in the cloud or in DNS.
   package init(_ seed: Seed) {
@@ -25,5 +25,10 @@ package struct TargetGroup: Encodable, Sendable, Hashable {
     }
     self.labels = labels
     targets = ["\(HostPort(member.address, port: port))"]
+  }
+
+  /// Returns the JSON of a target from that of its labels.
+  static func json(labels: String, target: HostPort) -> String {
+    #"{"labels":\#(labels),"targets":[\#(target.description.jsonString)]}"#
   }
 }
