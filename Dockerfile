@@ -20,9 +20,10 @@ COPY scripts scripts
 COPY Sources Sources
 # The commit that `dkron version` shows. The history is not among the files of the build.
 ARG SOURCE_COMMIT
-# The build folder is a cache, so the next build compiles only the modules that a change affects.
+# The build folder is a cache, so the next build compiles only the modules that a change affects. The program is
+# always linked again, since SwiftPM does not watch the linker's files in scripts/lib.
 RUN --mount=type=cache,target=/build/.build-release,sharing=locked \
-    scripts/release && cp .build-release/release/dkron dkron
+    rm -f .build-release/release/dkron && scripts/release && cp .build-release/release/dkron dkron
 
 FROM debian:bookworm-slim
 LABEL org.opencontainers.image.title="dkron" \

@@ -192,7 +192,9 @@ let package = Package(
       ]),
     Folder.testSupport.library(
       "ProgramTestKit",
-      ["CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem"]),
+      [
+        "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem",
+      ]),
 
     tests(
       "Dkron",

@@ -38,7 +38,7 @@ def rows(own: Minutes, reference: Minutes, after_change: Minutes) -> list[Row]:
     return [
         Row(f"{work}, CPU", "min", own.cpu, reference.cpu, target=CPU),
         Row(f"{work}, 2 cores", "min", own.elapsed, reference.elapsed, target=DURATION),
-        Row("`scripts/test RetryJoinTests` after a change of the loop", "min", after_change.elapsed, target=AFTER_CHANGE),
+        Row("`scripts/test RetryJoinTests` after a change", "min", after_change.elapsed, target=AFTER_CHANGE),
     ]
 
 

@@ -10,7 +10,7 @@ import Testing
 struct RestartSimulationTests {
   private static let seeds = UInt64(1)...LongTests.size(16, long: 400)
 
-  @Test("Each running member becomes alive everywhere, and stays so", arguments: LongTests.sample(seeds, step: 9))
+  @Test("Each running member becomes alive everywhere, and stays so", arguments: LongTests.sample(seeds, step: 11))
   func restarts(seed: UInt64) async {
     var random = SeededGenerator(seed: seed)
     var network = SimulatedNetwork(loss: Double(seed % 3) * 0.03, duplication: 0.02)

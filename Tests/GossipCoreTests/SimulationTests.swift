@@ -28,7 +28,7 @@ struct SimulationTests {
 
   @Test(
     "Nodes form one cluster on a lossy network, and see a failure and a leave",
-    arguments: LongTests.sample(sizes, step: 9))
+    arguments: LongTests.sample(sizes, step: 7))
   func life(seed: UInt64, count: Int) async {
     var network = SimulatedNetwork(loss: Double(seed % 4) * 0.03, duplication: 0.05)
     if seed % 3 == 0 { network.delay = Duration.milliseconds(1)...Duration.milliseconds(150) }

@@ -27,12 +27,11 @@ die() {
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
 # Builds. With WARNINGS_AS_ERRORS=1, also fails if a target imports a module on which it does not depend.
-# Huge pages save the compiler page faults, and the larger cache saves it searches for free memory.
+# Huge pages save the compiler page faults.
 swift_build() {
   local check=()
   if [ "${WARNINGS_AS_ERRORS:-}" = 1 ]; then check=(--explicit-target-dependency-import-check error); fi
-  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000} \
-    scripts/swift build "${check[@]}" "$@"
+  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} scripts/swift build "${check[@]}" "$@"
 }
 
 # The folder of the debug build, and further options for the build of the tests. The sanitizers change both.

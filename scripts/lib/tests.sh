@@ -65,7 +65,8 @@ run_targets() {
   for selection in "$@"; do
     printf '◇ Target %s\n' "$selection"
     pattern=${selection#"${selection%%.*}"}
-    run_once --filter "^${selection%%.*}\\.${pattern:+.*(${pattern#.})}" "${target_options[@]}" || failed+=("$selection")
+    run_once --filter "^${selection%%.*}\\.${pattern:+.*(${pattern#.})}" "${target_options[@]}" ||
+      failed+=("$selection")
     show "$selection: ${outcome#Test run with }"
     if [[ $outcome =~ with\ ([0-9]+)\ test ]]; then count=$((count + BASH_REMATCH[1])); fi
   done
