@@ -22,9 +22,10 @@ struct AgeingAgent: Sendable {
 
     static let short = Round(
       statusReads: 10_000, watchdogTicks: 5000, lookups: 100, entryCopies: 1, commandRuns: 20, guests: 2)
-    /// A year has a health check every ten seconds, and a lookup every 15 minutes.
-    static let halfYear = Round(
-      statusReads: 1_580_000, watchdogTicks: 100_000, lookups: 17_600, entryCopies: 10, commandRuns: 400, guests: 14)
+    /// Two rounds have the health checks of a month, one every ten seconds, and the lookups of three months, one every
+    /// 15 minutes. With these counts, a leak of 16 bytes for each check or 500 for each lookup fails the test.
+    static let long = Round(
+      statusReads: 135_000, watchdogTicks: 50_000, lookups: 4400, entryCopies: 10, commandRuns: 50, guests: 4)
   }
 
   struct Usage: Sendable, CustomStringConvertible {

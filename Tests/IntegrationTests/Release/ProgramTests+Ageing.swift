@@ -19,7 +19,7 @@ extension ProgramTests {
       "A second round of everything that repeats costs no more memory, descriptors or threads than the first",
       .serialized, arguments: [false, true])
     func secondRound(isSidecar: Bool) async throws {
-      var round = ProcessInfo.processInfo.environment["DKRON_AGEING"] == "year" ? AgeingAgent.Round.halfYear : .short
+      var round = ProcessInfo.processInfo.environment["DKRON_AGEING"] == "long" ? AgeingAgent.Round.long : .short
       // Both have the same HTTP server, whose reads take most of the time.
       if isSidecar { round.statusReads /= 10 }
       let name = isSidecar ? "sidecar" : "member"
