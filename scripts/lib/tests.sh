@@ -25,9 +25,12 @@ run_once() {
   : >"$logs/.events"
   swift_test "$@" --event-stream-output-path "$logs/.events" --event-stream-version 0 3>&- || status=$?
   outcome=$(read_events runEnded '.messages[0].text')
-  if [ -z "$outcome" ] || [[ $outcome == *" with 0 tests "* ]]; then
+  case $outcome in
     # The process crashed, or a test called exit(), possibly with status 0.
-    outcome='no test was selected, or the test process ended early'
+    "") outcome='the test process has ended early' ;;
+    *" with 0 tests "*) outcome='no test matches; use the name of a type or function in the code of the tests' ;;
+  esac
+  if [[ $outcome != "Test run "* ]]; then
     printf 'error: %s\n' "$outcome"
     return 1
   fi
