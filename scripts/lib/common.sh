@@ -29,9 +29,9 @@ unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 # Builds. With WARNINGS_AS_ERRORS=1, also fails if a target imports a module on which it does not depend.
 # Huge pages save the compiler page faults.
 swift_build() {
-  local check=()
-  if [ "${WARNINGS_AS_ERRORS:-}" = 1 ]; then check=(--explicit-target-dependency-import-check error); fi
-  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} scripts/swift build "${check[@]}" "$@"
+  local import_check=()
+  if [ "${WARNINGS_AS_ERRORS:-}" = 1 ]; then import_check=(--explicit-target-dependency-import-check error); fi
+  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} scripts/swift build "${import_check[@]}" "$@"
 }
 
 # The folder of the debug build, and further options for the build of the tests. The sanitizers change both.
