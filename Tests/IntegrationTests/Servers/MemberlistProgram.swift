@@ -10,6 +10,8 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
 
   static let consulPath = BuiltTool.path("hashicorp/bin/consul")
   static let nomadPath = BuiltTool.path("hashicorp/bin/nomad")
+  /// Consul exits if its name server takes more than a second to start, as it may on a busy machine.
+  static let withoutConsulDNS = "-dns-port=-1"
   static let key = Program.gossipKey
 
   var testDescription: String { rawValue }
@@ -35,7 +37,7 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
       let command =
         switch self {
         case .serf: ["serf"] + common + ["-profile=local"]
-        case .consul: [Self.consulPath] + common + server + ["-config-file=\(noUpdates)"]
+        case .consul: [Self.consulPath] + common + server + ["-config-file=\(noUpdates)", Self.withoutConsulDNS]
         case .nomad: [Self.nomadPath] + common + server + ["-config=\(noUpdates)"]
         case .alertmanager:
           [

@@ -136,6 +136,7 @@ struct OwnJoinComparisonTests {
     try await withTemporaryFolder { folder in
       let arguments = [
         "agent", "-node=\(host.name)", "-bind=\(host.address)", "-data-dir=\(folder)",
+        MemberlistProgram.withoutConsulDNS,
         "-hcl=disable_update_check = true\n\(step > 0 ? encryption : "")",
       ]
       try await withProcess(MemberlistProgram.consulPath, arguments, on: host) { _ in

@@ -81,8 +81,10 @@ struct RealSidecarTests {
             let arguments = [
               "agent", "-node=me", "-bind=\(me.address)", "-encrypt=\(MemberlistProgram.key)", "-log-level=debug",
               "-data-dir=\(folder.folder)/consul", "-hcl=disable_update_check = true", acl,
+              MemberlistProgram.withoutConsulDNS,
             ]
             try await withProcess(MemberlistProgram.consulPath, arguments, on: me) { agent in
+              try await agent.waitForLine(containing: "Consul agent running")
               let flags = consul.sidecarFlags + ["--retry-join", "\(seed.address)"]
               let denial = "acl.tokens.agent_recovery, or agent_master"
               let mistakes = [
