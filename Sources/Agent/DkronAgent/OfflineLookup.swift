@@ -12,7 +12,9 @@ package final class OfflineLookup: HTTPTransport, CommandRunner {
   /// Returns the error of a query that needs no network to be found; nil if there is none.
   package static func error(of entry: JoinEntry, in environment: CommandEnvironment) async -> DiscoveryError? {
     // Only the DNS providers ask name servers before their first page.
-    guard case .query(let name, _) = entry.kind, ProviderRegistry.dns.provider(named: name) == nil else { return nil }
+    guard case .query(let name, _) = entry.kind,
+      !ProviderRegistry.dnsProviders.contains(where: { $0.declaration.name == name })
+    else { return nil }
     let offline = OfflineLookup(environment)
     // The variable only keeps a lookup off the network, where this one ends anyway.
     let variables = environment.variables.variables.filter { $0.key != "AWS_EC2_METADATA_DISABLED" }

@@ -2,9 +2,8 @@ package import JoinDiscovery
 
 /// The cloud providers that this package includes.
 package enum BuiltinProviders {
-  /// All providers, sorted by name.
-  package static let registry = ProviderRegistry(
-    (clouds + ProviderRegistry.dns.providers).sorted { $0.declaration.name < $1.declaration.name })
+  /// All providers.
+  package static let registry: ProviderRegistry = ProviderRegistry(clouds + ProviderRegistry.dnsProviders)
 
   /// The providers of the trait `Clouds`. Add a new one here, and its name to `Builtins` in `PeerDiscovery`.
   private static let clouds: [any DiscoveryProvider.Type] = [

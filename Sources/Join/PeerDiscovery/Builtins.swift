@@ -26,7 +26,7 @@ import Logging
   /// The providers that `Discovery` brings with it without the trait `Clouds`. There is no HTTP client then.
   struct Builtins: HTTPTransport {
     static let registry = ProviderRegistry(
-      ProviderRegistry.dns.providers,
+      ProviderRegistry.dnsProviders,
       needingTrait: [
         "aliyun", "aws", "azure", "consul", "digitalocean", "exec", "file", "gce", "hcloud", "http", "k8s", "linode",
         "nomad", "oci", "os", "packet", "proxmox", "scaleway", "softlayer", "tencentcloud", "triton", "vsphere",

@@ -31,12 +31,10 @@ public struct Discovery: Sendable {
   ///   - environment: The variables for credentials, proxies and `@env:NAME`; nil for those of this process.
   ///   - logger: Receives failed lookups as warnings, and each request at debug level. No line contains a secret.
   public init(providers: [any DiscoveryProvider.Type] = [], environment: [String: String]? = nil, logger: Logger) {
-    let names = providers.map { $0.declaration.name }
-    let others = Builtins.registry.providers.filter { !names.contains($0.declaration.name) }
     let process = Environment.process
     let variables = Environment(environment ?? process.variables, hostName: process.hostName)
     self.init(
-      ProviderRegistry(others + providers, needingTrait: Builtins.registry.needingTrait), environment: variables,
+      Builtins.registry.adding(providers), environment: variables,
       builtins: Builtins(environment: variables, logger: logger), logger: logger)
   }
 

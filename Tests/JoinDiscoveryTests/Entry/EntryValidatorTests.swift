@@ -62,7 +62,7 @@ struct EntryValidatorTests {
       column: 10, corrected: "provider=dummy tag_key=… tag_value=…"),
     Mistake(
       "provider=unknown-cloud", .unknownProvider, "there is no provider 'unknown-cloud'",
-      remedy: "use one of dummy, basic",
+      remedy: "use one of basic, dummy",
       column: 10),
     Mistake(
       "provider=dummy tag_key=a tag_vlaue=b", .unknownKey, "dummy has no key 'tag_vlaue'",

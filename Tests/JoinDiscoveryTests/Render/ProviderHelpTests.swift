@@ -8,9 +8,9 @@ struct ProviderHelpTests {
   func table() {
     #expect(
       ProviderRegistry.test.table == """
-        dummy  Dummy Cloud  Finds machines of Dummy Cloud by their tag.
         basic  Basic        Finds the pods of Basic. This sentence is so long that the table of all
                             providers has to wrap it.
+        dummy  Dummy Cloud  Finds machines of Dummy Cloud by their tag.
 
         """)
     #expect(ProviderRegistry([]).table.isEmpty)

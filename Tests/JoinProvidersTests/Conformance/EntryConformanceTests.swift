@@ -19,6 +19,11 @@ import Testing
     return pairs.filter { declaration.canonicalKey(for: $0.key) != option.key }.map { "\($0.key)='\($0.value)'" }
   }
 
+  @Test("No two providers have the same name")
+  func differentNames() {
+    #expect(Set(Self.names).count == Self.names.count)
+  }
+
   @Test("Every provider has a conformance case")
   func completeness() throws {
     let localNames = try LocalSourceCase.all.compactMap { try JoinEntry.parse($0.entry)["provider"] }

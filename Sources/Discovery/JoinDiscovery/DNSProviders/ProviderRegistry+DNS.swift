@@ -1,4 +1,4 @@
 extension ProviderRegistry {
   /// The built-in providers that need nothing but name servers, and so are also there without the trait `Clouds`.
-  package static let dns = ProviderRegistry([DNS.self, MulticastDNS.self, SRV.self])
+  package static let dnsProviders: [any DiscoveryProvider.Type] = [DNS.self, MulticastDNS.self, SRV.self]
 }

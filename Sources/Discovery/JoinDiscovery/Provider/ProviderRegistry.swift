@@ -1,28 +1,43 @@
 import JoinPrimitives
 
 /// The providers that a program supports.
+///
+/// A provider builds its declaration on first use. Creating a registry uses none, since most programs need only one.
 package struct ProviderRegistry: Sendable {
-  /// The providers in the order of their registration.
-  package let providers: [any DiscoveryProvider.Type]
+  private let registered: [any DiscoveryProvider.Type]
   /// The names of the built-in providers that are missing, because the package was built without the trait `Clouds`.
   package let needingTrait: Set<String>
 
   /// How a developer gets those providers.
   package static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
 
-  /// Creates a registry. Two providers with the same name are a programming error.
+  /// Creates a registry of providers with different names.
   package init(_ providers: [any DiscoveryProvider.Type], needingTrait: Set<String> = []) {
-    self.providers = providers
+    registered = providers
     self.needingTrait = needingTrait
-    precondition(Set(names).count == names.count, "two providers have the same name: \(names)")
   }
 
-  /// The names of the providers.
+  /// Returns a registry in which `own` replace the providers with their names. Two of `own` with the same name are a
+  /// programming error.
+  package func adding(_ own: [any DiscoveryProvider.Type]) -> ProviderRegistry {
+    guard !own.isEmpty else { return self }
+    let names: [String] = own.map { $0.declaration.name }
+    precondition(Set(names).count == names.count, "two providers have the same name: \(names)")
+    return ProviderRegistry(
+      own + registered.filter { !names.contains($0.declaration.name) }, needingTrait: needingTrait)
+  }
+
+  /// The providers, sorted by name.
+  package var providers: [any DiscoveryProvider.Type] {
+    registered.sorted { $0.declaration.name < $1.declaration.name }
+  }
+
+  /// The names of the providers, sorted.
   package var names: [String] { providers.map { $0.declaration.name } }
 
   /// Returns the provider with this name.
   package func provider(named name: String) -> (any DiscoveryProvider.Type)? {
-    providers.first { $0.declaration.name == name }
+    registered.first { $0.declaration.name == name }
   }
 
   /// Returns the name of the provider that an unknown name, such as `ec2` or `google`, most likely means: the only one
