@@ -30,7 +30,9 @@ def timed(command: list[str], folder: Path) -> Minutes:
     run(*command, folder=folder, limit=2 * 3600)
     after = os.times()
     cpu = after.children_user + after.children_system - before.children_user - before.children_system
-    return Minutes((time.monotonic() - start) / 60, cpu / 60)
+    minutes = Minutes((time.monotonic() - start) / 60, cpu / 60)
+    say(f"tests: passed after {minutes.elapsed:.1f} minutes, with {minutes.cpu:.1f} minutes of CPU")
+    return minutes
 
 
 def rows(own: Minutes, reference: Minutes, after_change: Minutes) -> list[Row]:
@@ -48,9 +50,10 @@ def measure(settings: Settings) -> Report:
     if len(cores) < 2:
         raise BenchmarkError("cannot run the tests on two cores: only one is available")
     command = ["taskset", "--cpu-list", ",".join(map(str, cores)), "scripts/test", "--yes"]
-    reference, own = timed(command, REFERENCE), timed(command, CLONE)
+    own = timed(command, CLONE)
     with (CLONE / CHANGED_FILE).open("a") as file:
         file.write("\nlet newDeclaration: Int = 1\n")
     after_change = timed([*command, "RetryJoinTests"], CLONE)
+    reference = timed(command, REFERENCE)
     commit = run("git", "rev-parse", "--short=8", "HEAD", folder=REFERENCE).strip()
     return Report(f"commit `{commit}`", [" ".join(command)], rows(own, reference, after_change), ["1"])
