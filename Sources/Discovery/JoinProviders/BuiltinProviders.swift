@@ -3,7 +3,7 @@ package import JoinDiscovery
 /// The cloud providers that this package includes.
 package enum BuiltinProviders {
   /// All providers.
-  package static let registry: ProviderRegistry = ProviderRegistry(clouds + ProviderRegistry.dnsProviders)
+  package static let registry: ProviderRegistry = .init(clouds + ProviderRegistry.dnsProviders)
 
   /// The providers of the trait `Clouds`. Add a new one here, and its name to `Builtins` in `PeerDiscovery`.
   private static let clouds: [any DiscoveryProvider.Type] = [
