@@ -24,14 +24,19 @@ class Minutes:
     cpu: float
 
 
-def timed(command: list[str], folder: Path) -> Minutes:
+def timed(command: list[str], folder: Path, may_fail: bool = False) -> Minutes:
     say(f"tests: {' '.join(command)} in {folder}")
     start, before = time.monotonic(), os.times()
-    run(*command, folder=folder, limit=2 * 3600)
+    try:
+        run(*command, folder=folder, limit=2 * 3600)
+    except BenchmarkError as error:
+        if not may_fail:
+            raise
+        say(f"warning: {error}")
     after = os.times()
     cpu = after.children_user + after.children_system - before.children_user - before.children_system
     minutes = Minutes((time.monotonic() - start) / 60, cpu / 60)
-    say(f"tests: passed after {minutes.elapsed:.1f} minutes, with {minutes.cpu:.1f} minutes of CPU")
+    say(f"tests: ended after {minutes.elapsed:.1f} minutes, with {minutes.cpu:.1f} minutes of CPU")
     return minutes
 
 
@@ -54,6 +59,7 @@ def measure(settings: Settings) -> Report:
     with (CLONE / CHANGED_FILE).open("a") as file:
         file.write("\nlet newDeclaration: Int = 1\n")
     after_change = timed([*command, "RetryJoinTests"], CLONE)
-    reference = timed(command, REFERENCE)
+    # The reference has flaky tests. If it ends early instead, it costs less, and the ratio can only get worse.
+    reference = timed(command, REFERENCE, may_fail=True)
     commit = run("git", "rev-parse", "--short=8", "HEAD", folder=REFERENCE).strip()
     return Report(f"commit `{commit}`", [" ".join(command)], rows(own, reference, after_change), ["1"])
