@@ -12,7 +12,7 @@ extension ProgramTests {
       "completion", "force-leave", "ok-to-stop", "reload", "version",
     ]
 
-    @Test("Each command has a help page", arguments: names)
+    @Test("Each command has a help page", arguments: LongTests.sample(names, step: 4))
     func help(_ command: String) async throws {
       try await Program.with { program in
         let result = try await program.run(command, "--help")

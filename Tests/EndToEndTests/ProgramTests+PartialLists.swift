@@ -34,7 +34,7 @@ extension ProgramTests {
 
     @Test(
       "It prints what it has found, but fails without --allow-partial", arguments: rows,
-      ["text", "ip", "json", "file_sd"])
+      LongTests.sample(["json", "text", "ip", "file_sd"], step: 4))
     func exitCode(_ row: Row, format: String) async throws {
       try await withFakeHTTPServer(answering: { .raw(Array("HTTP/1.1 \(Self.responses[$0.target] ?? "")".utf8)) }) {
         server in

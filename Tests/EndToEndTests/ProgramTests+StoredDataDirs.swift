@@ -9,7 +9,7 @@ extension ProgramTests {
   struct StoredDataDirs {
     @Test(
       "With the data-dir of a release, an agent joins through the stored peer, and keeps the peer and both keys",
-      .needsNetworkNamespaces, arguments: try Release.all(),
+      .needsNetworkNamespaces, arguments: LongTests.sample(try Release.all().reversed(), step: 8),
       [[Release.secondKey], [Release.secondKey, Release.firstKey]])
     func dataFolder(release: Release, keysOfCluster: [String]) async throws {
       func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }

@@ -13,7 +13,9 @@ extension ProgramTests {
       ["sh", "-c", #"exec "$@" 2>"$0""#, pipe.path]
     }
 
-    @Test("The agent stays a member, answers commands and leaves, and later logs how many lines it dropped", .needsSerf)
+    @Test(
+      "The agent stays a member, answers commands and leaves, and later logs how many lines it dropped", .slow,
+      .needsSerf)
     func staysMember() async throws {
       let (pipe, closed) = (try NamedPipe(), try FreePort.find())
       let serf = try SerfAgent("serf")

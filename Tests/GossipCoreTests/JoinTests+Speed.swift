@@ -1,4 +1,5 @@
 import JoinMembership
+import JoinTestKit
 import SimulationKit
 import Testing
 
@@ -135,7 +136,9 @@ extension JoinTests {
     #expect(counts.max() == 41 && simulation.machines[node].node.statistics.queuedStates >= 20)
   }
 
-  @Test("Nodes that start together know each other within seconds, even if gossip misses some", arguments: 1...3)
+  @Test(
+    "Nodes that start together know each other within seconds, even if gossip misses some",
+    arguments: LongTests.sample(1...3, step: 3))
   func burst(seed: Int) async {
     var timing = GossipTiming.lan
     timing.retransmitFactor = 2

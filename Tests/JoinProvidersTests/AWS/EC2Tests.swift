@@ -151,7 +151,7 @@ struct EC2Tests {
       .replacing("<e:DescribeInstancesResponse", with: "<e:DescribeInstancesResponse xmlns:e=\"urn:x\"")
     #expect(try read([Array(prefixed.utf8)], filter).page == expected)
     let bytes = Array(text.utf8)
-    for index in bytes.indices {
+    for index in LongTests.sample(bytes.indices, step: 13) {
       #expect(try read([Array(bytes[..<index]), Array(bytes[index...])], filter).page == expected)
     }
   }

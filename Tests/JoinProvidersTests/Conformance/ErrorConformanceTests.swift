@@ -54,7 +54,7 @@ import Testing
 
   @Test(
     "The response decides how often a list request is sent, and which error is reported",
-    arguments: ConformanceCase.all, LongTests.sample(failures, step: 3))
+    arguments: ConformanceCase.all, LongTests.sample(failures, step: 5))
   func list(_ testCase: ConformanceCase, _ failure: Failure) async throws {
     let service = FakeService(testCase) { _, request in failure.response(request, testCase) }
     let lookup = try await ConformanceLookup(service)

@@ -9,7 +9,8 @@ import Testing
     arguments: RandomInventory.Format.allCases)
   func exactOrError(format: RandomInventory.Format) async {
     var errorCount = 0
-    for seed in 0..<300 as Range<UInt64> {
+    let seeds = LongTests.sample(0..<300 as Range<UInt64>, step: 7)
+    for seed in seeds {
       var inventory = RandomInventory(seed: seed)
       let text = inventory.text(as: format)
       let result = await ListResult(text, inventory.options)
@@ -25,6 +26,6 @@ import Testing
       }
       #expect(result.pages.flatMap(\.warnings) == [], context)
     }
-    #expect((30...270).contains(errorCount), "the lists should have both outcomes")
+    #expect((10...90).contains(100 * errorCount / seeds.count), "the lists should have both outcomes")
   }
 }

@@ -14,7 +14,8 @@ extension BuildScriptTests {
       cp -r "$1/scripts" . && echo : >scripts/install
       mkdir -p bin tmp Sources Examples Benchmarks Fuzz
       mkdir -p .build/debug Tests/{A,EndToEnd,Z}Tests
-      mkdir -p Tests/IntegrationTests/{Dkron,Examples,Networks,PackageScripts,Release,Servers,Upgrade,WithoutClouds}
+      mkdir -p Tests/IntegrationTests/{Clusters,Dkron,Examples,Networks,PackageScripts,Release,Scripts,Servers}
+      mkdir -p Tests/IntegrationTests/{Upgrade,WithoutClouds}
       printf '#!/bin/sh\nexec swift built-tests "$@"\n' >.build/debug/dkronPackageTests.xctest
       touch Package.swift Package.resolved
       cat >bin/swift <<'END'
